@@ -7,7 +7,6 @@ import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { subfolders } from './launch/subfolders.mjs'
 import { derivedFields } from './package/root-manifest.mjs'
-import { entriesOf } from './package/workspaces.mjs'
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..')
 const write = process.argv.includes('--write')
@@ -63,12 +62,13 @@ for (const [folder, spec] of Object.entries(packages)) {
     json({
       name: `@base-kv/${name}`,
       version,
+      private: true,
       description: spec.about,
       license: 'Apache-2.0',
       type: 'module',
       exports: Object.fromEntries([
         exported('.', 'index'),
-        ...Object.entries(entriesOf(folder)).map(([entry, file]) => exported(`./${entry}`, file)),
+        ...Object.entries(spec.entries ?? {}).map(([entry, file]) => exported(`./${entry}`, file)),
       ]),
       files: ['dist', '!dist/**/*.{cjs,map,tsbuildinfo}', '!dist/.compiled', ...(spec.files ?? [])],
       scripts: hasUnitTests(dir)

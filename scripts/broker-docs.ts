@@ -1,6 +1,6 @@
 // Fills the table of settings in docs/mqtt-broker.md from the broker's schema. With --check, only compares.
 import { readFileSync, writeFileSync } from 'node:fs'
-import { allowedText, defaultText } from '../packages/app/config/src/internal.ts'
+import { allowedText, defaultText } from '../packages/app/config/src/index.ts'
 import { brokerSchema, PAGE } from '../packages/app/mqtt-broker/src/schema.ts'
 
 const SECTION = /(<!-- settings: [^\n]* -->\n)[^]*?(<!-- \/settings -->)/

@@ -3,8 +3,8 @@
 //   node --conditions=source scripts/config-docs.mjs --check    compare, exit 1 on a difference
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { builtInFactories } from '../packages/balance/balancers/src/internal.ts'
-import { allowedText, defaultText, schema } from '../packages/app/config/src/internal.ts'
+import { builtInFactories } from '../packages/balance/balancers/src/index.ts'
+import { allowedText, defaultText, schema } from '../packages/app/config/src/index.ts'
 import { serviceSettings as serviceKnobs, serviceSections } from '../packages/app/config/src/service-settings.ts'
 
 const path = fileURLToPath(new URL('../docs/configuration.md', import.meta.url))

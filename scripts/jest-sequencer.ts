@@ -10,7 +10,7 @@ type Tests = Parameters<InstanceType<typeof JestSequencer>['sort']>[0]
 
 /** The slowest group first. Other files follow in jest's order. */
 const SLOW = [
-  /\/(mutants|nodes|workloads|install-methods|package|released-api|kill-points|rolling-upgrade)\.long\./,
+  /\/(mutants|nodes|workloads|install-methods|package|kill-points|rolling-upgrade)\.long\./,
   /\/e2e\/(formats|dashboard)\.long\.|\/(fault-matrix|wrong-clock|upgrade-faults|degraded|membership|foreground|first-session)\./,
   /\/testing\/sim\/test\/|\/(engine-model|log-retention|txn-rounds|feature-levels|killed-commands|slow-disks)\./,
   /\/test\/e2e\/|\/app\/(cli|daemon)\/test\//,

@@ -25,7 +25,7 @@ const COMMON_JS = {
 export async function bundleClient(external: string[]): Promise<ClientBundle> {
   const { outputFiles, metafile } = await build({
     ...COMMON_JS,
-    entryPoints: [join(root, 'dist/base-kv/client/dist/public.js')],
+    entryPoints: [join(root, 'dist/base-kv/client/dist/index.js')],
     external,
     banner: { js: '/*! Third-party licenses: THIRD-PARTY-LICENSES */' },
     legalComments: 'none',

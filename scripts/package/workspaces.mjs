@@ -30,17 +30,6 @@ export function folderOf(name) {
   return folder
 }
 
-/**
- * A workspace that others import has an `./internal` entry for them.
- *
- * @param {string} folder
- * @returns {Record<string, string>} the entry points other than the released one, with their files under src/
- */
-export function entriesOf(folder) {
-  const isImported = Object.values(workspaces).some(({ imports }) => imports.includes(basename(folder)))
-  return { ...(isImported ? { internal: 'internal' } : {}), ...workspaces[folder]?.entries }
-}
-
 /** @type {Set<string>} Folders of the command, the chaos runner, the libraries and everything they import. */
 export const shipped = new Set(['cli', 'chaos', ...Object.values(libraries)].map(folderOf))
 for (const folder of shipped) for (const name of workspaces[folder]?.imports ?? []) shipped.add(folderOf(name))

@@ -1,5 +1,5 @@
 /** The step of a complete build that provides the patched LevelDB. The client, `tour` and the test node work without it. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { installPatchedLevelDb } from '../../packages/base-kv/storage/src/level/patched/install.ts'
 
 try {

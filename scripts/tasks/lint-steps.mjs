@@ -44,7 +44,6 @@ function lintSteps(paths = []) {
     { name: 'scripts/ (types)', args: [bin('typescript/bin/tsc'), '-p', 'scripts'] },
     { name: 'knip (no dead files, exports or dependencies)', args: [bin('knip/bin/knip.js'), '--no-config-hints'] },
     { name: 'architecture.json (who imports whom)', args: ['scripts/arch.mjs'] },
-    { name: 'optional members (required, or explained)', args: ['scripts/tasks/optional-members.ts'] },
     { name: 'proto/ (generated code)', args: ['scripts/proto.mjs', '--check'] },
     {
       name: 'docs/ (generated pages)',

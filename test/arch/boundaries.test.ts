@@ -49,7 +49,7 @@ describe('a package compiles', () => {
   test('but not with an import that the table does not allow', () => {
     write(
       `${pure}/src/wrong.ts`,
-      "import { HybridClock } from '@base-kv/hlc/internal'\nexport const wrong = HybridClock\n",
+      "import { HybridClock } from '@base-kv/hlc'\nexport const wrong = HybridClock\n",
     )
     const { status, text } = compile()
     expect(status).toBeGreaterThan(0)
@@ -92,18 +92,6 @@ describe('lint of a pure package', () => {
     const { status, text } = lint()
     expect(status).toBeGreaterThan(0)
     expect(text).toContain('no-restricted-imports')
-  })
-})
-
-describe.each([pure, 'packages/app/other'])('lint of %s', (workspace) => {
-  test.each([
-    ['@base-kv/base/internal', false],
-    ['@base-kv/base', true],
-    ['./released.ts', true],
-  ])('an import of %s is rejected: %s', (source, isRejected) => {
-    mkdirSync(join(folder.path, workspace, 'src'), { recursive: true })
-    write(`${workspace}/src/wrong.ts`, `import { KvError } from '${source}'\nexport const wrong = KvError\n`)
-    expect(run('oxlint/bin/oxlint', [workspace]).text.includes('no-restricted-imports')).toBe(isRejected)
   })
 })
 

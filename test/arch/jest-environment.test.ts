@@ -21,7 +21,7 @@ test('CommonJS files keep their line and column numbers', () => {
 })
 
 test('import() in a CommonJS file loads into the context of the current test file', async () => {
-  expect((await fixture.load('@base-kv/base')).KvError).toBe((await import('@base-kv/base/internal')).KvError)
+  expect((await fixture.load('@base-kv/base')).KvError).toBe((await import('@base-kv/base')).KvError)
 })
 
 test.each([

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { type Ended, runCli } from '../harness/cli.ts'
 import { TestCluster } from '../harness/cluster.ts'
-import { freeBasePort } from '@base-kv/test-kit/internal'
+import { freeBasePort } from '@base-kv/test-kit'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
 /** `error CODE: what; what to do`, alone on standard error. */

@@ -1,6 +1,6 @@
 /** `base-kv balancer …` on a real cluster, also through a node that is asked by its gRPC address alone. */
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { TestCluster } from '../harness/cluster.ts'
 
 let cluster: TestCluster

@@ -1,7 +1,7 @@
 /** `base-kv chaos`: a short run passes, and an interrupted one cleans up. */
 import { existsSync } from 'node:fs'
 import { expect, test } from '@jest/globals'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { runCli, startCli } from '../harness/cli.ts'
 
 const SECONDS = 20

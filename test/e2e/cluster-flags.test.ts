@@ -1,6 +1,6 @@
 /** The `cluster` commands fail when they cannot do what was asked, and then lose nothing. */
 import { expect, test } from '@jest/globals'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { allStores, TestCluster } from '../harness/cluster.ts'
 
 async function expectRefusal(cluster: TestCluster, line: string, code: number, text: string) {

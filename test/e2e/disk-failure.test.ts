@@ -1,6 +1,6 @@
 /** A storage write that fails ends the process with exit code 74 at once, and loses nothing that was acknowledged. */
 import { expect, test } from '@jest/globals'
-import { isLinuxFor } from '@base-kv/test-kit/internal'
+import { isLinuxFor } from '@base-kv/test-kit'
 import { TestCluster } from '../harness/cluster.ts'
 
 const LIMIT_BYTES = 8 * 1024 * 1024

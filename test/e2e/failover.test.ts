@@ -1,7 +1,7 @@
 /** Real processes are killed and stopped under load. packages/app/daemon/test/failover.test.ts has the other cases. */
 import { expect, test } from '@jest/globals'
 import type { KvClient } from '@base-kv/client/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { noAutoSplit, runs, still, TestCluster } from '../harness/cluster.ts'
 import { startWriters } from '../harness/writers.ts'
 

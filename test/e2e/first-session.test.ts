@@ -1,6 +1,6 @@
 /** The commands of a first session, on a local cluster of three processes. Each test leaves all of them running. */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { runs, TestCluster } from '../harness/cluster.ts'
 
 describe('a first session', () => {

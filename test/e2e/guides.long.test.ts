@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
-import { freeBasePort } from '@base-kv/test-kit/internal'
+import { freeBasePort } from '@base-kv/test-kit'
 import { ownEnvironment, root } from '../harness/cli.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 

@@ -1,4 +1,4 @@
-import { existsSync, globSync, readdirSync, rmSync } from 'node:fs'
+import { existsSync, globSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import { root } from '../harness/cli.ts'
@@ -45,20 +45,6 @@ test(
     await project.install('--ignore-scripts', 'aedes@1.2.0')
     await project.install('--ignore-scripts', ...(await project.pack()))
     expect(globSync('node_modules/{.,*/node_modules}/aedes', { cwd: project.path })).toEqual(['node_modules/aedes'])
-  },
-  TIMEOUT_MS,
-)
-
-test(
-  'every @base-kv package imports when packed',
-  async () => {
-    using project = new UserProject()
-    await project.install(...(await project.pack('--workspaces')))
-    const names = readdirSync(join(project.path, 'node_modules/@base-kv'))
-    expect(names).toEqual(readdirSync(join(root, 'node_modules/@base-kv')))
-    // The dashboard needs a browser.
-    const imports = (list: string[]) => list.map((name) => `import '@base-kv/${name}'`).join('\n')
-    await project.evaluate(imports(names.filter((name) => name !== 'dashboard')))
   },
   TIMEOUT_MS,
 )

@@ -2,7 +2,7 @@
 import { appendFileSync, cpSync, existsSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { freeBasePort } from '@base-kv/test-kit/internal'
+import { freeBasePort } from '@base-kv/test-kit'
 import { root } from '../harness/cli.ts'
 import { NATIVE_FOLDER, UserProject } from '../harness/installation.ts'
 

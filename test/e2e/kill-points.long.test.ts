@@ -5,8 +5,8 @@
  * All points share one cluster. n3 is the victim, and each restart arms it for the next point.
  */
 import { expect, test } from '@jest/globals'
-import { type KillPoint, killPoints } from '@base-kv/base/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { type KillPoint, killPoints } from '@base-kv/base'
+import { until } from '@base-kv/test-kit'
 import type { Ended } from '../harness/cli.ts'
 import { TestCluster } from '../harness/cluster.ts'
 import { startWriters } from '../harness/writers.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { allStores, TestCluster } from '../harness/cluster.ts'
 
 test('shrinking from five nodes to one causes no client error', async () => {

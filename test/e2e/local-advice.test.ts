@@ -1,6 +1,6 @@
 /** What the commands print while a user breaks and repairs a local cluster. */
 import { expect, test } from '@jest/globals'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { runs, TestCluster } from '../harness/cluster.ts'
 
 test('commands that take several nodes change none if a name is wrong', async () => {

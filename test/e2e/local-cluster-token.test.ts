@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
-import { hashToken } from '@base-kv/access/internal'
+import { hashToken } from '@base-kv/access'
 import { openClient } from '@base-kv/client/internal'
 import { TestCluster } from '../harness/cluster.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'

@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { stripVTControlCharacters } from 'node:util'
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals'
-import { isLinuxFor, until } from '@base-kv/test-kit/internal'
+import { isLinuxFor, until } from '@base-kv/test-kit'
 import { root } from '../harness/cli.ts'
 import { still, TestCluster } from '../harness/cluster.ts'
 

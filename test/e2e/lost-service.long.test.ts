@@ -1,7 +1,7 @@
 /** Re-creating and retiring lost services on real storage. The cases are in packages/app/cli/test/cluster-recover.test.ts. */
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { TestCluster } from '../harness/cluster.ts'
 
 test('after one service is re-created and another retired, the cluster is healthy and can be backed up', async () => {

@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
-import { v1 } from '@base-kv/protocol/internal'
-import { openChannel } from '@base-kv/rpc/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { v1 } from '@base-kv/protocol'
+import { openChannel } from '@base-kv/rpc'
+import { until } from '@base-kv/test-kit'
 import { still, TestCluster } from '../harness/cluster.ts'
 
 const inWords = (members: readonly { node?: string | null; state?: string | null }[]) =>

@@ -1,7 +1,7 @@
 /** Nodes under the least memory limit that they accept. Each test prints the peak memory for docs/internals/performance.md. */
 import { randomBytes } from 'node:crypto'
 import { expect, test } from '@jest/globals'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { allStores, TestCluster } from '../harness/cluster.ts'
 import { canLimitMemory, MemoryCgroup } from '../harness/memory-cgroup.ts'
 

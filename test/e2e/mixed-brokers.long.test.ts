@@ -1,6 +1,6 @@
 /** MQTT brokers are listed while the oldest node still runs an earlier release. */
 import { expect, test } from '@jest/globals'
-import { freePorts, until } from '@base-kv/test-kit/internal'
+import { freePorts, until } from '@base-kv/test-kit'
 import { root } from '../harness/cli.ts'
 import { allStores, TestCluster } from '../harness/cluster.ts'
 import { buildRelease, hasRelease, isMixedWith, releasesSince } from '../harness/released.ts'

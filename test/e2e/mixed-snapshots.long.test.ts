@@ -1,7 +1,7 @@
 /** Consistent reads while one node still runs an earlier release. */
 import { expect, test } from '@jest/globals'
 import { decodeText, mirror, openClient } from '@base-kv/client/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { root } from '../harness/cli.ts'
 import { still, TestCluster } from '../harness/cluster.ts'
 import { buildRelease, hasRelease, isMixedWith, releasesSince } from '../harness/released.ts'

@@ -4,9 +4,9 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { freePorts, isLinuxFor, until } from '@base-kv/test-kit/internal'
+import { freePorts, isLinuxFor, until } from '@base-kv/test-kit'
 import mqtt from 'mqtt'
-import { hashPassword } from '../../packages/app/mqtt-broker/src/internal.ts'
+import { hashPassword } from '../../packages/app/mqtt-broker/src/index.ts'
 import { BackgroundProcess } from '../harness/background-process.ts'
 import {
   type BrokerProcess,

@@ -1,6 +1,6 @@
 /** The example of three brokers on a cluster, as its users see it: with a client of MQTT, while brokers and nodes are killed. */
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { MqttCluster } from '../harness/mqtt-cluster.ts'
 
 let cluster: MqttCluster

@@ -1,6 +1,6 @@
 /** Numbered messages through real brokers and nodes that are killed under load. */
 import { expect, test } from '@jest/globals'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { MqttCluster } from '../harness/mqtt-cluster.ts'
 
 /** Published and not yet delivered; far below the queue limit. */

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { ClusterEmitter, type ClusterEmitterOptions } from '@base-kv/mqemitter/internal'
 // @ts-expect-error it has no types
 import abstractEmitter from 'mqemitter/abstractTest.js'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { TestCluster } from '../harness/cluster.ts'
 import { NodeTestContext } from '../harness/node-test-context.ts'
 

@@ -1,8 +1,8 @@
 /** What the commands, the admin API, the metrics and the dashboard show about real MQTT brokers. */
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { openBrokerState } from '@base-kv/broker-state/internal'
+import { openBrokerState } from '@base-kv/broker-state'
 import { ClusterEmitter } from '@base-kv/mqemitter/internal'
-import { freePorts, until } from '@base-kv/test-kit/internal'
+import { freePorts, until } from '@base-kv/test-kit'
 import mqtt from 'mqtt'
 import { chromiumPath, launchBrowser } from '../harness/browser.ts'
 import type { RunningCli } from '../harness/cli.ts'

@@ -1,6 +1,6 @@
 /** An operator lists, inspects and disconnects MQTT clients from the CLI and the admin API. */
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { freePorts, until } from '@base-kv/test-kit/internal'
+import { freePorts, until } from '@base-kv/test-kit'
 import mqtt, { type IClientOptions, type MqttClient } from 'mqtt'
 import type { RunningCli } from '../harness/cli.ts'
 import { allStores, TestCluster } from '../harness/cluster.ts'

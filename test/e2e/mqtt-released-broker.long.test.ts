@@ -1,7 +1,7 @@
 /** This broker beside a released one, on nodes of either release. */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { openBrokerState } from '@base-kv/broker-state/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { openBrokerState } from '@base-kv/broker-state'
+import { until } from '@base-kv/test-kit'
 import {
   type BrokerProcess,
   lasting,

@@ -1,6 +1,6 @@
 /** Nodes in network namespaces of their own: an unresolvable seed, a wrong secret and a partition. */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { SeparateNetworks, whyNoNetworks, until } from '@base-kv/test-kit/internal'
+import { SeparateNetworks, whyNoNetworks, until } from '@base-kv/test-kit'
 import { TestCluster } from '../harness/cluster.ts'
 import { openTunnel, type Tunnel } from '../harness/tunnel.ts'
 

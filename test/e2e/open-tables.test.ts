@@ -2,7 +2,7 @@
 import { readdirSync, readlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { isLinuxFor } from '@base-kv/test-kit/internal'
+import { isLinuxFor } from '@base-kv/test-kit'
 import { LevelDatabase } from '../../packages/base-kv/storage/src/level/level-database.ts'
 import { TestCluster } from '../harness/cluster.ts'
 

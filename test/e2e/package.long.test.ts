@@ -2,7 +2,7 @@
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { freeBasePort, until } from '@base-kv/test-kit/internal'
+import { freeBasePort, until } from '@base-kv/test-kit'
 import { root } from '../harness/cli.ts'
 import { TestCluster } from '../harness/cluster.ts'
 import { deadLinks } from '../harness/dead-links.ts'

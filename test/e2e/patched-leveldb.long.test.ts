@@ -12,7 +12,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
-import { freeBasePort, isLinuxFor, until } from '@base-kv/test-kit/internal'
+import { freeBasePort, isLinuxFor, until } from '@base-kv/test-kit'
 import { binaryName } from '../../packages/base-kv/storage/src/level/patched/binary.ts'
 import { runs } from '../harness/cluster.ts'
 import { expectFlippedBitToFail } from '../harness/flipped-bit.ts'

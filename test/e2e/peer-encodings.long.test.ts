@@ -1,6 +1,6 @@
 /** Nodes send packed frames to each other, and protobuf messages to releases up to 0.2.0. */
 import { expect, test } from '@jest/globals'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { root } from '../harness/cli.ts'
 import { TestCluster } from '../harness/cluster.ts'
 import { buildRelease, hasRelease, isMixedWith, RELEASES } from '../harness/released.ts'

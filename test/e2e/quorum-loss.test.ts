@@ -1,8 +1,8 @@
 /** What clients, probes and metrics show on a node that has lost its quorum, and that the cluster recovers. */
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals'
-import { limits, toKvError } from '@base-kv/base/internal'
+import { limits, toKvError } from '@base-kv/base'
 import type { KvClient } from '@base-kv/client/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { still, TestCluster } from '../harness/cluster.ts'
 import { metricExceeds, metricTotal } from '../harness/metrics.ts'
 import { unaryPut } from '../harness/unary-call.ts'

@@ -1,7 +1,7 @@
 /** The commands that change and explain ranges, once each. packages/app/{cli,daemon}/test have the refusals and faults. */
 import { expect, test } from '@jest/globals'
 import { parseBytes } from '@base-kv/client/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { adminCall } from '../harness/admin-call.ts'
 import { runs, still, TestCluster } from '../harness/cluster.ts'
 

@@ -1,8 +1,8 @@
 /** The nodes gossip what the balancers need in order to tell plain calls from those of the client library. */
 import { expect, test } from '@jest/globals'
-import { v1 } from '@base-kv/protocol/internal'
-import { openChannel } from '@base-kv/rpc/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { v1 } from '@base-kv/protocol'
+import { openChannel } from '@base-kv/rpc'
+import { until } from '@base-kv/test-kit'
 import { TestCluster } from '../harness/cluster.ts'
 
 /** More than the calls that open a stream or inspect the cluster, and less than any steady caller makes. */

@@ -6,7 +6,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from '@jest/globals'
-import { checkLinearizability, seededRandom, startRegisterLoad, until } from '@base-kv/test-kit/internal'
+import { checkLinearizability, seededRandom, startRegisterLoad, until } from '@base-kv/test-kit'
 import { type Range, TestCluster } from '../harness/cluster.ts'
 
 const SECONDS = Number(process.env.BASE_KV_RESHAPE_SECONDS ?? 12)

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, expect, test } from '@jest/globals'
-import { isLinuxFor } from '@base-kv/test-kit/internal'
+import { isLinuxFor } from '@base-kv/test-kit'
 import { findMemoryParent } from '../../packages/testing/bench/src/disk/memory-groups.ts'
 import type { SoakResults } from '../../packages/testing/bench/src/soak/soak-suite.ts'
 

@@ -3,7 +3,7 @@
  * curl sends them, answers as the page shows them.
  */
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { adminCall } from '../harness/admin-call.ts'
 import { allStores, TestCluster } from '../harness/cluster.ts'
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { TestCluster } from '../harness/cluster.ts'
 
 test('a cluster keeps its data when all nodes restart with TLS, and a node that was missed is unreachable', async () => {

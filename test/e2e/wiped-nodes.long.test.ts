@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { adminCall } from '../harness/admin-call.ts'
 import { type RunningCli, startCli } from '../harness/cli.ts'
 import { runs, still, TestCluster } from '../harness/cluster.ts'

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { type KvError, limits, toKvError } from '@base-kv/base/internal'
+import { type KvError, limits, toKvError } from '@base-kv/base'
 import { TestCluster } from '../harness/cluster.ts'
 import { unaryCall, unaryPut } from '../harness/unary-call.ts'
 

@@ -1,5 +1,5 @@
 /** `base-kv mqtt start` as a child of the test, with MQTT.js clients. */
-import { freePorts, until } from '@base-kv/test-kit/internal'
+import { freePorts, until } from '@base-kv/test-kit'
 import mqtt, { type IClientOptions, type IConnackPacket, type IPublishPacket, type MqttClient } from 'mqtt'
 import type { TestCluster } from './cluster.ts'
 

@@ -1,10 +1,10 @@
 /** The one harness for real nodes: it starts them, controls them, runs commands against them and waits for their state. */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ADMIN_PORT_OFFSET } from '@base-kv/base/internal'
+import { ADMIN_PORT_OFFSET } from '@base-kv/base'
 import { type Client, type ClientOptions, openClient } from '@base-kv/client/internal'
-import { type ClusterHealth, clusterView } from '@base-kv/health/internal'
-import { freeBasePort, until } from '@base-kv/test-kit/internal'
+import { type ClusterHealth, clusterView } from '@base-kv/health'
+import { freeBasePort, until } from '@base-kv/test-kit'
 import { readCluster } from '../../packages/app/cli/src/cluster/cluster-folder.ts'
 import { identify, isAlive, type ProcessIdentity, signal } from '../../packages/app/cli/src/cluster/process-identity.ts'
 import { type AdminAnswer, adminCall, type AdminRequest } from './admin-call.ts'

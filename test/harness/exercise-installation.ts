@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { expect } from '@jest/globals'
 import { openClient } from '@base-kv/client/internal'
-import { freeBasePort, freePorts, until } from '@base-kv/test-kit/internal'
+import { freeBasePort, freePorts, until } from '@base-kv/test-kit'
 import mqtt from 'mqtt'
 import type { UserProject } from './installation.ts'
 

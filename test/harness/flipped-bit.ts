@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { globSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect } from '@jest/globals'
-import { freeBasePort, until } from '@base-kv/test-kit/internal'
+import { freeBasePort, until } from '@base-kv/test-kit'
 import type { UserProject } from './installation.ts'
 
 const KEYS = 1_000

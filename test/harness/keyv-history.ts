@@ -1,5 +1,5 @@
 /** Random calls of cache-manager and Keyv, for keyv-comparison.mjs. */
-import { seededRandom } from '@base-kv/test-kit/internal'
+import { seededRandom } from '@base-kv/test-kit'
 
 interface Step {
   readonly call: string

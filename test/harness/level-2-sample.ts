@@ -1,6 +1,6 @@
 /** Data that needs feature level 2, and the record of it that the fixtures from format 2 on carry. */
 import type { KvClient } from '@base-kv/client/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import type { TestCluster } from './cluster.ts'
 
 export const LONG_TTL_MS = 30 * 86_400_000

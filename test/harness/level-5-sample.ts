@@ -1,7 +1,7 @@
 /** What feature level 5 added, for the compatibility tests: a session with a backlog, and a cursor in it. */
 import assert from 'node:assert/strict'
-import { openBrokerState } from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { openBrokerState } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
 
 const tenant = 'backlogs'
 const QUEUE_MAX = 5

@@ -1,4 +1,4 @@
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import type { TestCluster } from './cluster.ts'
 
 /** The sum over `nodes` of the series that start with `base_kv_` and `prefix`. @throws if there is none */

@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { freePorts, until } from '@base-kv/test-kit/internal'
+import { freePorts, until } from '@base-kv/test-kit'
 import mqtt, { type IClientOptions, type MqttClient } from 'mqtt'
 import { root } from './cli.ts'
 import { allStores, runs, TestCluster } from './cluster.ts'

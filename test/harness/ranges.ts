@@ -1,5 +1,5 @@
 /** Ranges in the form that `range list -o json` prints, and the check that they are fully replicated. */
-import type { RangeView } from '@base-kv/health/internal'
+import type { RangeView } from '@base-kv/health'
 import { rangeJson } from '../../packages/app/cli/src/commands/inspect.ts'
 
 export interface Range extends Omit<RangeView, 'startKey' | 'endKey' | 'ver' | 'hints' | 'fact'> {

@@ -1,7 +1,7 @@
 /** Single gRPC calls to one node, without the validation, routing and retries of the client library. */
 import type { Bytes } from '@base-kv/client/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { openChannel } from '@base-kv/rpc/internal'
+import { v1 } from '@base-kv/protocol'
+import { openChannel } from '@base-kv/rpc'
 
 export async function unaryCall(address: string, path: string, body: Uint8Array): Promise<Uint8Array> {
   const channel = openChannel(address, { stuckMs: 60_000 })

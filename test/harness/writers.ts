@@ -1,6 +1,6 @@
 /** Continuous writers, each with its own keys, and a check of what a reader must find afterwards. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { toKvError } from '@base-kv/base/internal'
+import { toKvError } from '@base-kv/base'
 import type { KvClient } from '@base-kv/client/internal'
 
 export interface Writers {

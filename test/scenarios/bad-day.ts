@@ -1,8 +1,8 @@
 /** A backup, a replaced disk, a recovery and a restore. A few keys stand for 10 GiB on disks of 125 MiB/s. The bystander makes small puts. */
-import { restoreStore, verifyBackup } from '@base-kv/backup/internal'
+import { restoreStore, verifyBackup } from '@base-kv/backup'
 import { decodeText } from '@base-kv/client/internal'
-import { revisionFloorAt } from '@base-kv/range/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { revisionFloorAt } from '@base-kv/range'
+import { until } from '@base-kv/test-kit'
 import { stopTimeDuringFileIo } from '../../packages/testing/sim/src/scripted/file-io.ts'
 import { NodeCluster } from '../../packages/testing/sim/src/scripted/node-cluster.ts'
 import { cli, temporaryPath } from './cli.ts'

@@ -9,7 +9,7 @@ export async function loadCases(): Promise<readonly Case[]> {
   registerHooks({
     resolve: (specifier, context, next) =>
       next(
-        specifier === '@base-kv/rpc/internal' && context.parentURL !== simulatedRpc ? simulatedRpc : specifier,
+        specifier === '@base-kv/rpc' && context.parentURL !== simulatedRpc ? simulatedRpc : specifier,
         context,
       ),
   })

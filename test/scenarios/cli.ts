@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { runCli } from '@base-kv/cli/internal'
+import { runCli } from '@base-kv/cli'
 import { stopTimeDuringFileIo } from '../../packages/testing/sim/src/scripted/file-io.ts'
 import type { NodeCluster } from '../../packages/testing/sim/src/scripted/node-cluster.ts'
 import { currentSimulation } from '../../packages/testing/sim/src/scripted/simulation.ts'

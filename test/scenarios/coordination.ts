@@ -1,6 +1,6 @@
 /** A service that coordinates its instances with TTLs, leases, a lock, an election and a thousand watches. */
 import { type CurrentClient, decodeText } from '@base-kv/client/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import {
   Callers,
   type Case,

@@ -1,5 +1,5 @@
 /** The leader freezes or is cut off while callers have one request in flight each. The slowest call is that of any caller. */
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 import { http } from '../../packages/testing/sim/src/planned/call-kinds.ts'
 import type { ClusterNode, NodeCluster } from '../../packages/testing/sim/src/scripted/node-cluster.ts'
 import {

@@ -1,5 +1,5 @@
 /** The cluster, brokers and bystanders of the scenario Fleet. */
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import type { MqttServer } from '../../packages/app/mqtt-broker/src/server/mqtt-server.ts'
 import { deposedLeaders } from '../../packages/testing/sim/src/planned/short-pauses.ts'
 import type { NodeCluster, Settings } from '../../packages/testing/sim/src/scripted/node-cluster.ts'

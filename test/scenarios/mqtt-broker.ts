@@ -1,9 +1,9 @@
 /** The broker's server on a simulated cluster. Clients reach it through `handle`. */
-import { openBrokerState } from '@base-kv/broker-state/internal'
+import { openBrokerState } from '@base-kv/broker-state'
 import type { ClientDeps } from '@base-kv/client/internal'
 import { ClusterEmitter } from '@base-kv/mqemitter/internal'
-import { loadBrokerConfig } from '@base-kv/mqtt-broker/internal'
-import { IN_FLIGHT_DEFAULT } from '@base-kv/mqtt-engine/internal'
+import { loadBrokerConfig } from '@base-kv/mqtt-broker'
+import { IN_FLIGHT_DEFAULT } from '@base-kv/mqtt-engine'
 import { MqttServer } from '../../packages/app/mqtt-broker/src/server/mqtt-server.ts'
 import { allowEverything, ignoreEvents } from '../../packages/app/mqtt-broker/test/server-defaults.ts'
 import type { NodeCluster, Settings } from '../../packages/testing/sim/src/scripted/node-cluster.ts'

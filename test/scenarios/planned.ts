@@ -1,5 +1,5 @@
 /** An operator changes ranges that have each taken a different number of writes. The bystander makes every kind of call. */
-import { LATEST_LEVEL } from '@base-kv/landscape/internal'
+import { LATEST_LEVEL } from '@base-kv/landscape'
 import { EveryCall } from '../../packages/testing/sim/src/planned/every-call.ts'
 import { Operator } from '../../packages/testing/sim/src/planned/operator.ts'
 import { deposedLeaders, ShortPauses } from '../../packages/testing/sim/src/planned/short-pauses.ts'

@@ -1,7 +1,7 @@
 /** Simulated code takes no time, which would hide a purge that blocks a real node's event loop. This charges for each purged key. */
-import { InboxCommand } from '@base-kv/broker-state/internal'
-import { InboxCoprocessor } from '@base-kv/inbox-store/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { InboxCommand } from '@base-kv/broker-state'
+import { InboxCoprocessor } from '@base-kv/inbox-store'
+import { v1 } from '@base-kv/protocol'
 import { currentActor } from '../../packages/testing/sim/src/process-time.ts'
 import { Process } from '../../packages/testing/sim/src/stores/machine.ts'
 

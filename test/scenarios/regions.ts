@@ -1,6 +1,6 @@
 /** Nodes in several regions, and clients beside all of them. The bystander makes small puts. */
 import { writeFileSync } from 'node:fs'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { type ClusterNode, NodeCluster } from '../../packages/testing/sim/src/scripted/node-cluster.ts'
 import { cli, temporaryPath } from './cli.ts'
 import {

@@ -4,7 +4,7 @@ import type { NodeCluster, NodeClusterOptions } from '../../packages/testing/sim
 import { Simulation, sleep } from '../../packages/testing/sim/src/scripted/simulation.ts'
 import { startAtLevel } from '../../packages/testing/sim/src/planned/operator.ts'
 import { type CurrentClient, openClient } from '@base-kv/client/internal'
-import { LATEST_LEVEL } from '@base-kv/landscape/internal'
+import { LATEST_LEVEL } from '@base-kv/landscape'
 import type { Row } from './judge.ts'
 
 export { Calls, sleep }

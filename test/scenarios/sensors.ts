@@ -1,5 +1,5 @@
 /** Sensors and a bridge publish over MQTT. The bystander is an archive that answers at once, and must get every message and will. */
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import type { MqttServer } from '../../packages/app/mqtt-broker/src/server/mqtt-server.ts'
 import { ClientProcess } from '../../packages/testing/sim/src/scripted/client-process.ts'
 import type { NodeCluster } from '../../packages/testing/sim/src/scripted/node-cluster.ts'

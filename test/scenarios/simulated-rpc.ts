@@ -1,7 +1,7 @@
-/** Stands in for `@base-kv/rpc/internal` in the scenarios, so that the CLI and the broker connect to the simulated cluster. */
-import type { RpcChannel } from '@base-kv/rpc/internal'
+/** Stands in for `@base-kv/rpc` in the scenarios, so that the CLI and the broker connect to the simulated cluster. */
+import type { RpcChannel } from '@base-kv/rpc'
 
-export * from '@base-kv/rpc/internal'
+export * from '@base-kv/rpc'
 
 let open: (address: string) => RpcChannel
 

@@ -9,7 +9,7 @@ import {
   type AbstractDatabaseOptions,
   AbstractLevel,
 } from 'abstract-level'
-import { assert, KvError, toKvError } from '@base-kv/base/internal'
+import { assert, KvError, toKvError } from '@base-kv/base'
 import {
   type BatchOp,
   type AnyClientOptions,

@@ -1,5 +1,5 @@
 /** Maps a database's keys to the cluster keys under its prefix. */
-import { type Boundary, prefixEnd } from '@base-kv/base/internal'
+import { type Boundary, prefixEnd } from '@base-kv/base'
 import type { ScanRange } from '@base-kv/client/internal'
 
 /** Range options from abstract-level. `gte` and `lte` take precedence over `gt` and `lt`. */

@@ -1,6 +1,6 @@
 /** An iterator over a cluster scan. Pages are read on demand. Without a snapshot, each is a separate read. */
 import { AbstractIterator, type AbstractIteratorOptions } from 'abstract-level'
-import { type Boundary, contains, limits } from '@base-kv/base/internal'
+import { type Boundary, contains, limits } from '@base-kv/base'
 import type { KeyValue } from '@base-kv/client/internal'
 import { type KeyLimits, type KeyPrefix, scanRange } from './key-prefix.ts'
 import type { Reader } from './level-snapshot.ts'

@@ -35,7 +35,7 @@ import {
   type Host,
   type Listener,
   makeStrict,
-} from '@base-kv/mqtt-engine/internal'
+} from '@base-kv/mqtt-engine'
 import * as mqtt from 'mqtt-packet'
 import { AedesLink } from './aedes-link.ts'
 import { copySharedSubscriptions, patchSubscriptions, type SubscriptionHandlers } from './aedes-subscriptions.ts'

@@ -7,7 +7,7 @@ import {
   PUBLISH_HEADER_BYTES,
   tooLarge,
   watchSendQueue,
-} from '@base-kv/mqtt-engine/internal'
+} from '@base-kv/mqtt-engine'
 import type { Client as AedesClient } from 'aedes'
 import * as mqtt from 'mqtt-packet'
 import { SubscriptionRequests } from './aedes-subscriptions.ts'

@@ -4,8 +4,8 @@
  */
 import { Readable } from 'node:stream'
 import { setImmediate as nextTick } from 'node:timers/promises'
-import { KvError } from '@base-kv/base/internal'
-import { allPages, type BrokerState, openBrokerState, publishedTopic } from '@base-kv/broker-state/internal'
+import { KvError } from '@base-kv/base'
+import { allPages, type BrokerState, openBrokerState, publishedTopic } from '@base-kv/broker-state'
 import type { ClientOptions, TokenFunction } from '@base-kv/client/internal'
 import {
   type Connection,
@@ -27,8 +27,8 @@ import {
   toBytes,
   tooLarge,
   Wills,
-} from '@base-kv/mqtt-engine/internal'
-import { v1 } from '@base-kv/protocol/internal'
+} from '@base-kv/mqtt-engine'
+import { v1 } from '@base-kv/protocol'
 import { destroyedBrokers, engines, hostOf, patchBroker, reportFailure, sharingBrokers } from './aedes-internals.ts'
 import { SESSION_PRESENT, subscriptionWrites } from './aedes-subscriptions.ts'
 import type { Broker, Client, ClientSubscription, Packet, Subscription } from './aedes-types.ts'

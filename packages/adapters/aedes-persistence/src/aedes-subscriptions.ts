@@ -1,7 +1,7 @@
 /** Makes the SUBSCRIBE and UNSUBSCRIBE procedures of every supported version of aedes store and acknowledge the same filters. */
 import type { EventEmitter } from 'node:events'
-import { type Link, memberOf, within } from '@base-kv/mqtt-engine/internal'
-import { checkFilter, passingTopicLimits } from '@base-kv/topics/internal'
+import { type Link, memberOf, within } from '@base-kv/mqtt-engine'
+import { checkFilter, passingTopicLimits } from '@base-kv/topics'
 import type { SubscribePacket, UnsubscribePacket } from 'aedes'
 import type { Client, Done, Packet, SubscribeDone, Subscription } from './aedes-types.ts'
 import type { PrivateBroker, PrivateClient } from './private-members.ts'

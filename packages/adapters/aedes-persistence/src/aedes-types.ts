@@ -1,5 +1,5 @@
 /** Arguments of the persistence interface, for which aedes declares no types. Objects of aedes's own types satisfy them. */
-import type { Done, Packet, Subscription } from '@base-kv/mqtt-engine/internal'
+import type { Done, Packet, Subscription } from '@base-kv/mqtt-engine'
 
 export type { Done, Packet, Subscription }
 

@@ -1,6 +1,4 @@
 /** Persistence for the aedes MQTT broker, backed by a base-kv cluster. */
-// prettier-ignore
-export {
-  AedesPersistence, type Broker, type Client, type ClientSubscription, type Done, type Packet, type PersistenceOptions,
-  shareSubscriptions, type SubscribeDone, type SubscribingBroker, type Subscription,
-} from './internal.ts'
+export { AedesPersistence, type PersistenceOptions } from './aedes-persistence.ts'
+export { shareSubscriptions } from './share-subscriptions.ts'
+export type * from './aedes-types.ts'

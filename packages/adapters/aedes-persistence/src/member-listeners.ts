@@ -2,7 +2,7 @@
  * Keeps a member of a shared subscription listening to its private topic whenever a publisher may choose it: from before
  * it joins the group until some time after it has left. A message that is not queued would otherwise be lost.
  */
-import { DRAIN_MS, type Listener } from '@base-kv/mqtt-engine/internal'
+import { DRAIN_MS, type Listener } from '@base-kv/mqtt-engine'
 import { isListening, stopListening } from './aedes-subscriptions.ts'
 import type { Client, Done, Packet } from './aedes-types.ts'
 

@@ -1,7 +1,7 @@
 /** The private members of aedes that the adapter uses, and the check that a broker has them. */
 import { PassThrough } from 'node:stream'
-import { KvError } from '@base-kv/base/internal'
-import { type Emitter, type Listener, PARSER_MEMBERS, type PrivateParser } from '@base-kv/mqtt-engine/internal'
+import { KvError } from '@base-kv/base'
+import { type Emitter, type Listener, PARSER_MEMBERS, type PrivateParser } from '@base-kv/mqtt-engine'
 import type { Aedes, Client as AedesClient } from 'aedes'
 import type { Client, Done, Packet, SubscribingBroker, Subscription } from './aedes-types.ts'
 

@@ -1,6 +1,6 @@
 /** Turns aedes's SUBSCRIBE and UNSUBSCRIBE of `$share/…` filters into memberships. The engine distributes the messages. */
-import { isMembersTopic, membershipOf } from '@base-kv/broker-state/internal'
-import { GroupMembers, memberOf, privateFilter, type Route } from '@base-kv/mqtt-engine/internal'
+import { isMembersTopic, membershipOf } from '@base-kv/broker-state'
+import { GroupMembers, memberOf, privateFilter, type Route } from '@base-kv/mqtt-engine'
 import type { Aedes } from 'aedes'
 import { destroyedBrokers, engines, reportFailure, sharingBrokers } from './aedes-internals.ts'
 import type { AedesPersistence } from './aedes-persistence.ts'

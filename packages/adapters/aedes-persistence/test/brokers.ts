@@ -5,7 +5,7 @@ import { Aedes } from './aedes.ts'
 import { startMqttStores, tenant } from '../../../services/mqtt-engine/test/stores.ts'
 import { type BrokerOptions, defaultHooks, type StartServices } from '../../../services/mqtt-engine/test/suites/host.ts'
 import { clientsOf } from '../../../services/mqtt-engine/test/test-client.ts'
-import { AedesPersistence, type PersistenceOptions, shareSubscriptions } from '../src/internal.ts'
+import { AedesPersistence, type PersistenceOptions, shareSubscriptions } from '../src/index.ts'
 
 export { publish, subscribe } from '../../../services/mqtt-engine/test/test-client.ts'
 

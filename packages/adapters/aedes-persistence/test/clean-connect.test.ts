@@ -1,9 +1,9 @@
 import { expect } from '@jest/globals'
-import { type Inboxes, membersTopic } from '@base-kv/broker-state/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import { type Inboxes, membersTopic } from '@base-kv/broker-state'
+import type { v1 } from '@base-kv/protocol'
 import { test } from '@base-kv/sim/stores'
 import { startInboxes } from '../../../services/inbox-store/test/inbox-cluster.ts'
-import { AedesPersistence } from '../src/internal.ts'
+import { AedesPersistence } from '../src/index.ts'
 
 const [tenant, client] = ['mqtt', 'phone']
 

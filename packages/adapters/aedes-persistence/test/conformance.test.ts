@@ -3,7 +3,7 @@ import { expect } from '@jest/globals'
 import { test } from '@base-kv/sim/stores'
 import type { AedesOptions } from 'aedes'
 import { Aedes } from './aedes.ts'
-import { AedesPersistence } from '../src/internal.ts'
+import { AedesPersistence } from '../src/index.ts'
 import { CLEAN, connect, connect31, raw } from '../../../services/mqtt-engine/test/raw-packets.ts'
 import { socketPair } from '../../../services/mqtt-engine/test/socket-pair.ts'
 import {

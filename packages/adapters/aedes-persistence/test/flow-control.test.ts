@@ -1,9 +1,9 @@
 /** The shared suite, and the cases that concern only aedes. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, jest } from '@jest/globals'
-import { limits, withResolvers } from '@base-kv/base/internal'
+import { limits, withResolvers } from '@base-kv/base'
 import { test } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import type { PublishPacket } from 'aedes'
 import { flowControlSuite } from '../../../services/mqtt-engine/test/suites/flow-control.ts'
 import { type Broker, publish, startHost, startServices } from './brokers.ts'

@@ -1,6 +1,6 @@
 /** What is stored for a SUBSCRIBE does not depend on how a version of aedes calls the persistence. */
 import { expect, jest } from '@jest/globals'
-import { DRAIN_MS } from '@base-kv/mqtt-engine/internal'
+import { DRAIN_MS } from '@base-kv/mqtt-engine'
 import { sleep, test } from '@base-kv/sim/stores'
 import { tenant } from '../../../services/mqtt-engine/test/stores.ts'
 import { type Broker, publish, startServices, subscribe } from './brokers.ts'

@@ -3,7 +3,7 @@
  * see the old value nor undo a later write. Such a read therefore misses, and such a write takes its place.
  * A call ends only when each of its writes, or the one in its place, has ended.
  */
-import { inParallel } from '@base-kv/base/internal'
+import { inParallel } from '@base-kv/base'
 
 /** Keeps a call with many keys below the client's limit on concurrent operations. */
 export const CONCURRENT_KEYS_MAX = 256

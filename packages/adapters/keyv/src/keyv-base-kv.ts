@@ -5,7 +5,7 @@
  * Keyv 5's type `KeyvStoreAdapter` declares other results for four methods than this class has released. Each of them has an overload
  * that takes `never`: it satisfies that type, but no call selects it, and an override with the released signature still compiles.
  */
-import { KvError, limits } from '@base-kv/base/internal'
+import { KvError, limits } from '@base-kv/base'
 import { type AnyClientOptions, openClient } from '@base-kv/client/internal'
 import { Batches, CONCURRENT_KEYS_MAX } from './batches.ts'
 import { CallOrder } from './call-order.ts'

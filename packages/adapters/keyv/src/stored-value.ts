@@ -2,7 +2,7 @@
  * How an entry is stored: its deadline in milliseconds since 1970 as 16 digits, if it has one, then a colon and Keyv's string.
  * The key's TTL only frees the space, because it lasts at least a second and can end late.
  */
-import { limits } from '@base-kv/base/internal'
+import { limits } from '@base-kv/base'
 import { KvError, type Lifetime, type TxnCheck } from '@base-kv/client/internal'
 
 export interface StoredValue extends Pick<Lifetime, 'ttlMs'> {

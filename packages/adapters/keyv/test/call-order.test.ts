@@ -1,7 +1,7 @@
 /** The order of calls that are not awaited, and what they wait for, on a client whose requests take any time. */
 import { expect, test } from '@jest/globals'
 import { KvError } from '@base-kv/client/internal'
-import { seededRandom } from '@base-kv/test-kit/internal'
+import { seededRandom } from '@base-kv/test-kit'
 import { KeyvBaseKv } from '../src/index.ts'
 
 const nextTurn = (): Promise<void> => new Promise(setImmediate)

@@ -1,9 +1,9 @@
 /** What Keyv's own suite in test/e2e/applications.long.test.ts does not cover, on a simulated node. */
 import { expect, jest } from '@jest/globals'
-import { limits } from '@base-kv/base/internal'
+import { limits } from '@base-kv/base'
 import { KvError, openClient } from '@base-kv/client/internal'
 import { noBalancers, sleep, startNodes, test } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { KeyvBaseKv } from '../src/index.ts'
 
 async function start() {

@@ -1,6 +1,6 @@
 /** The emitter's stream to one node, with the requests that the node has not yet acknowledged. */
-import { v1 } from '@base-kv/protocol/internal'
-import type { ClientBidi, RpcChannel } from '@base-kv/rpc/internal'
+import { v1 } from '@base-kv/protocol'
+import type { ClientBidi, RpcChannel } from '@base-kv/rpc'
 
 export interface JoinedNodeEvents {
   received(messages: readonly v1.LiveMessage.$Properties[]): void

@@ -1,6 +1,6 @@
 import { expect, jest, test } from '@jest/globals'
-import { v1 } from '@base-kv/protocol/internal'
-import type { BidiStream } from '@base-kv/rpc/internal'
+import { v1 } from '@base-kv/protocol'
+import type { BidiStream } from '@base-kv/rpc'
 import { ClusterEmitter } from '../src/internal.ts'
 import { startFakeNode, startNode } from './nodes.ts'
 

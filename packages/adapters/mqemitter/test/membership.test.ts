@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals'
-import { silentLog as log } from '@base-kv/base/internal'
-import { LiveHub } from '@base-kv/live/internal'
-import { startRpcServer } from '@base-kv/rpc/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { silentLog as log } from '@base-kv/base'
+import { LiveHub } from '@base-kv/live'
+import { startRpcServer } from '@base-kv/rpc'
+import { until } from '@base-kv/test-kit'
 import { ClusterEmitter } from '../src/internal.ts'
 import { startNode } from './nodes.ts'
 

@@ -1,6 +1,6 @@
-import { silentLog as log } from '@base-kv/base/internal'
-import { LiveHub } from '@base-kv/live/internal'
-import { type BidiStream, startRpcServer } from '@base-kv/rpc/internal'
+import { silentLog as log } from '@base-kv/base'
+import { LiveHub } from '@base-kv/live'
+import { type BidiStream, startRpcServer } from '@base-kv/rpc'
 
 export function startNode({ bind = '127.0.0.1:0', filtersMax = 10 } = {}) {
   return startRpcServer({ bind, log, services: [new LiveHub({ filtersMax }, { log, nodes: () => [] }).service] })

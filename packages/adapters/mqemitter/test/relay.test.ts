@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { ClusterEmitter } from '../src/internal.ts'
 import { startNode } from './nodes.ts'
 

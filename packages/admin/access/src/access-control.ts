@@ -1,6 +1,6 @@
 /** The one place where a node decides whether a call is allowed. */
 import { isDeepStrictEqual } from 'node:util'
-import { KvError, type Log } from '@base-kv/base/internal'
+import { KvError, type Log } from '@base-kv/base'
 import {
   ANONYMOUS,
   type CallContext,
@@ -9,7 +9,7 @@ import {
   RENEWAL_PATH,
   throttledWarn,
   type Transport,
-} from '@base-kv/rpc/internal'
+} from '@base-kv/rpc'
 import { Authenticator, type Caller, type Credentials, credentialsOf } from './authenticator.ts'
 import { allowsOperation } from './kv-requests.ts'
 import type { Policy } from './policy.ts'

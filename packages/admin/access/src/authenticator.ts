@@ -1,7 +1,7 @@
 /** Decides who is calling a node, from a certificate, a token or a JSON Web Token. */
 import { isDeepStrictEqual } from 'node:util'
-import { KvError } from '@base-kv/base/internal'
-import type { CallContext, Transport } from '@base-kv/rpc/internal'
+import { KvError } from '@base-kv/base'
+import type { CallContext, Transport } from '@base-kv/rpc'
 import type { VerifiedToken } from './check-token.ts'
 import { certificateUser, type Policy } from './policy.ts'
 import { hashToken } from './token-text.ts'

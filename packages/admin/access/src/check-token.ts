@@ -1,5 +1,5 @@
 /** Verifies one JSON Web Token with `jose`, and explains a refusal. No message quotes the token. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import type { JWTPayload, ProtectedHeaderParameters } from 'jose'
 import type { Issuer } from './issuers.ts'
 import type { KeySet } from './key-set.ts'

@@ -1,5 +1,5 @@
 /** Maps verified certificates and JSON Web Tokens to the users of an access file or MQTT users file. */
-import type { CertificateNames } from '@base-kv/rpc/internal'
+import type { CertificateNames } from '@base-kv/rpc'
 import { type Issuer, readIssuers } from './issuers.ts'
 import type { StrictYaml } from './strict-yaml.ts'
 

@@ -1,5 +1,14 @@
-/** The released API of this package. The list does not grow. */
-// prettier-ignore
-export {
-  AccessControl, allowsTxn, type Credentials, credentialsOf, hashToken, parsePolicy, type Policy, type User,
-} from './internal.ts'
+export { AccessControl } from './access-control.ts'
+export { type Credentials, credentialsOf } from './authenticator.ts'
+export { CheckQueue } from './check-queue.ts'
+export type { VerifiedToken } from './check-token.ts'
+export { isForeignHost } from './foreign-host.ts'
+export { Identities } from './identities.ts'
+export type { SavedKeys } from './key-set.ts'
+export { certificateUser, parsePolicy, type Policy, policyDigest } from './policy.ts'
+export { checkKeyFiles } from './public-keys.ts'
+export { allowsTxn } from './kv-requests.ts'
+export { isBlank, strictYaml, yamlWarnings } from './strict-yaml.ts'
+export { hashToken, parseToken } from './token-text.ts'
+export { TokenVerifier } from './token-verifier.ts'
+export { readablePrefixes, type User } from './user.ts'

@@ -1,5 +1,5 @@
 /** The section `issuers` of an access file or MQTT users file: whose JSON Web Tokens are accepted. */
-import { isLoopback } from '@base-kv/rpc/internal'
+import { isLoopback } from '@base-kv/rpc'
 import type { StrictYaml } from './strict-yaml.ts'
 
 /** Only public-key algorithms, so that nothing in a node's files can create a token. */

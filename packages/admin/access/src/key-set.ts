@@ -2,7 +2,7 @@
  * The current public keys of one issuer. It keeps them while their source fails; the remote key set of `jose` does not,
  * once they are ten minutes old.
  */
-import { type Clock, type Log, sleep, type Timers } from '@base-kv/base/internal'
+import { type Clock, type Log, sleep, type Timers } from '@base-kv/base'
 import type { JWK, JWTVerifyGetKey } from 'jose'
 import type { KeySource } from './issuers.ts'
 import { failureOf, hasNoContent, NO_KEYS, parseKeys, readKeys } from './public-keys.ts'

@@ -1,5 +1,5 @@
 /** The keys that each request of the KV service touches. Requests are decoded as the service decodes them. */
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 import type { User } from './user.ts'
 
 /** @throws if the request cannot be decoded */

@@ -1,6 +1,6 @@
 /** The access file. Parsing is strict, because an ignored `prefix` or `store` would widen a grant. */
 import { createHash } from 'node:crypto'
-import type { CertificateNames } from '@base-kv/rpc/internal'
+import type { CertificateNames } from '@base-kv/rpc'
 import { Identities } from './identities.ts'
 import { KV_STORE, STORES } from './rules.ts'
 import { strictYaml } from './strict-yaml.ts'

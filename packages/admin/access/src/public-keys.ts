@@ -3,7 +3,7 @@ import { createPublicKey, type webcrypto } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import type { Issuer, KeySource } from './issuers.ts'
 
 /** The type of Node.js lacks members of RFC 7517, such as `kid`. */

@@ -1,5 +1,5 @@
 /** What every gRPC method and HTTP route requires. With access control on, anything not listed here is denied. */
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 import { type KeyCheck, keyChecks } from './kv-requests.ts'
 import type { Role } from './user.ts'
 

@@ -1,5 +1,5 @@
 /** Reads the YAML files that grant access. Reading is strict, because an ignored key could widen a grant. */
-import { KvError, nearest } from '@base-kv/base/internal'
+import { KvError, nearest } from '@base-kv/base'
 import { type Document, isPair, isScalar, LineCounter, parseDocument, type Scalar, visit } from 'yaml'
 
 /** A key whose entries are all commented out has no value, which the failsafe schema reads as an empty string. */

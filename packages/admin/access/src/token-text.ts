@@ -1,6 +1,6 @@
 /** A bearer token as people save it, and as the access file lists it. */
 import { createHash } from 'node:crypto'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 
 /** Generated tokens have 256 random bits, so a fast hash without salt is enough. */
 export const hashToken = (token: string): string => `sha256:${createHash('sha256').update(token).digest('hex')}`

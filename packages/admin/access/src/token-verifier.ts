@@ -1,6 +1,6 @@
 /** Verifies JSON Web Tokens, remembers the results, and reports when a token in use stops being valid. */
 import { isDeepStrictEqual } from 'node:util'
-import { KvError, toKvError } from '@base-kv/base/internal'
+import { KvError, toKvError } from '@base-kv/base'
 import { CheckQueue } from './check-queue.ts'
 import { checkToken, expiredError, type TrustedIssuer, type VerifiedToken } from './check-token.ts'
 import type { Issuer } from './issuers.ts'

@@ -1,6 +1,6 @@
 /** Access and token files as editors and people write them. */
 import { expect, test } from '@jest/globals'
-import { parsePolicy, parseToken, yamlWarnings } from '../src/internal.ts'
+import { parsePolicy, parseToken, yamlWarnings } from '../src/index.ts'
 
 const savedAs = (encoding: BufferEncoding, text: string): string => Buffer.from(text, encoding).toString()
 const grantsOf = (yaml: string) => parsePolicy(yaml, 'f').byCertificate.get('c')?.grants

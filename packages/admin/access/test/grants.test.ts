@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals'
-import { silentLog } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { Transport } from '@base-kv/rpc/internal'
-import { AccessControl, hashToken, parsePolicy } from '../src/internal.ts'
+import { silentLog } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { Transport } from '@base-kv/rpc'
+import { AccessControl, hashToken, parsePolicy } from '../src/index.ts'
 import { allowsOperation, keyChecks } from '../src/kv-requests.ts'
 
 const withGrants = (grants: string) =>

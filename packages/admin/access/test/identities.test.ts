@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { certificateUser, parsePolicy, policyDigest } from '../src/internal.ts'
+import { certificateUser, parsePolicy, policyDigest } from '../src/index.ts'
 
 const policy = parsePolicy(
   `

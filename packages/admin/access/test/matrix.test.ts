@@ -2,7 +2,7 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { readdirSync, readFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { KvError, type LogFields, silentLog } from '@base-kv/base/internal'
+import { KvError, type LogFields, silentLog } from '@base-kv/base'
 import {
   ADMIN_PATH,
   type AdminNode,
@@ -10,13 +10,13 @@ import {
   adminService,
   startAdminServer,
   startLocalAdminServer,
-} from '@base-kv/http/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { openChannel, type RpcChannel, type RpcServer, startRpcServer, type UnaryHandler } from '@base-kv/rpc/internal'
+} from '@base-kv/http'
+import { v1 } from '@base-kv/protocol'
+import { openChannel, type RpcChannel, type RpcServer, startRpcServer, type UnaryHandler } from '@base-kv/rpc'
 import { endpoints } from '../../http/src/endpoints.ts'
 import { keyRoutes } from '../../http/src/keys/add-key-routes.ts'
 import { rules } from '../src/rules.ts'
-import { AccessControl, hashToken, parsePolicy, readablePrefixes } from '../src/internal.ts'
+import { AccessControl, hashToken, parsePolicy, readablePrefixes } from '../src/index.ts'
 
 const CALLERS = ['anonymous', 'wrong', 'user', 'read', 'write', 'admin', 'node']
 const grants = {

@@ -4,9 +4,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, expect, test } from '@jest/globals'
-import { silentLog } from '@base-kv/base/internal'
-import { until } from '@base-kv/test-kit/internal'
-import { checkKeyFiles, parsePolicy, TokenVerifier } from '../src/internal.ts'
+import { silentLog } from '@base-kv/base'
+import { until } from '@base-kv/test-kit'
+import { checkKeyFiles, parsePolicy, TokenVerifier } from '../src/index.ts'
 import { encode, ISSUER, serveKeys, signingKey } from './issuer.ts'
 
 const [first, second] = [signingKey('first'), signingKey('second')]

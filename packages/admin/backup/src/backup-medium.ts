@@ -1,5 +1,5 @@
 /** What the two forms of a backup have in common: a directory (backup-directory.ts) and a stream (backup-stream.ts). */
-import type { SnapshotPart } from '@base-kv/range/internal'
+import type { SnapshotPart } from '@base-kv/range'
 import type { Manifest, RangeEntry } from './manifest.ts'
 import type { Progress } from './range-checker.ts'
 

@@ -1,7 +1,7 @@
 /** The backup client's connections. Data comes straight from each leader's node. */
-import { EndpointFailures, KvError, toKvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { RpcChannel } from '@base-kv/rpc/internal'
+import { EndpointFailures, KvError, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { RpcChannel } from '@base-kv/rpc'
 import { backupPath } from './backup-service.ts'
 
 const PLAN_TIMEOUT_MS = 3_000

@@ -1,8 +1,8 @@
 /** The gRPC service basekv.v1.Backup, and the backup sessions of one node. */
-import { KvError, type Log, type RangeId, type Timers, toKvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { CallContext, ReplyStream, ServiceTable, UnaryHandler } from '@base-kv/rpc/internal'
-import type { Store, StoreBackup } from '@base-kv/store/internal'
+import { KvError, type Log, type RangeId, type Timers, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { CallContext, ReplyStream, ServiceTable, UnaryHandler } from '@base-kv/rpc'
+import type { Store, StoreBackup } from '@base-kv/store'
 
 export const HOLD_MS_MAX = 4_000
 const SESSIONS_MAX = 4

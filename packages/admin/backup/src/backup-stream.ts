@@ -4,7 +4,7 @@
  * so a truncated stream is never complete. The others are chunks, tagged with the index of their range in the header.
  */
 import { createHash } from 'node:crypto'
-import { KvError, parseRangeId } from '@base-kv/base/internal'
+import { KvError, parseRangeId } from '@base-kv/base'
 import type { BackupHeader, BackupReader, BackupWriter } from './backup-medium.ts'
 import { corruptBackup, formatManifest, type Manifest, parseManifest } from './manifest.ts'
 import { CHUNK_BYTES_MAX, lengthOf, RangeChecker } from './range-checker.ts'

@@ -6,8 +6,8 @@
  */
 import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type Boundary, compareKeys, isRetryableIfIdempotent, KvError, toKvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { type Boundary, compareKeys, isRetryableIfIdempotent, KvError, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import type { BackupNodes } from './backup-nodes.ts'
 import { backupPath, HOLD_MS_MAX } from './backup-service.ts'
 import { gapsBetween } from './key-gaps.ts'

@@ -1,8 +1,8 @@
 /** Takes a consistent cut of a running cluster and writes it to a directory or a stream. */
-import { isRetryableIfIdempotent, KvError, type RangeId, toKvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { decodeState } from '@base-kv/range/internal'
-import type { RpcChannel } from '@base-kv/rpc/internal'
+import { isRetryableIfIdempotent, KvError, type RangeId, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { decodeState } from '@base-kv/range'
+import type { RpcChannel } from '@base-kv/rpc'
 import { directoryWriter } from './backup-directory.ts'
 import type { BackupHeader, BackupWriter } from './backup-medium.ts'
 import { BackupNodes } from './backup-nodes.ts'

@@ -1,4 +1,4 @@
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 
 /** Turns a failed file operation into an error for the operator. Other errors are returned unchanged. */
 export function fileError(cause: unknown): unknown {

@@ -1,6 +1,12 @@
-/** The released API of this package. The list does not grow. */
-// prettier-ignore
-export {
-  createBackup, fileError, type Manifest, type Progress, readManifest, type RestorePlanner, verifyBackup,
-} from './internal.ts'
-export { BackupService, restoreStore } from './released.ts'
+/** admin/backup: online backup, verification and restore. Start with create-backup.ts. */
+export type { BackupReader } from './backup-medium.ts'
+export { BackupService } from './backup-service.ts'
+export { streamWriter } from './backup-stream.ts'
+export { createBackup, writeBackup } from './create-backup.ts'
+export { fileError } from './file-error.ts'
+export { type Manifest, readManifest } from './manifest.ts'
+export { PairSpool, type SpooledPage } from './pair-spool.ts'
+export type { Progress } from './range-checker.ts'
+export { type NodePlace, RestoreLayout } from './restore-layout.ts'
+export { copyServiceRecords, type RestorePlanner, restoreStore, StoreRestore } from './restore-store.ts'
+export { type BackupSource, openBackup, verifyBackup } from './verify-backup.ts'

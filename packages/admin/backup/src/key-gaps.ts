@@ -1,5 +1,5 @@
 /** The parts of a service's key space that a set of ranges does not cover. */
-import { type Boundary, compareKeys, compareStarts } from '@base-kv/base/internal'
+import { type Boundary, compareKeys, compareStarts } from '@base-kv/base'
 
 /** @returns the gaps in key order, or null if two ranges overlap */
 export function gapsBetween(ranges: readonly Boundary[]): Boundary[] | null {

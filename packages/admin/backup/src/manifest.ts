@@ -2,8 +2,8 @@
 import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { KvError, parseRangeId, type RangeId } from '@base-kv/base/internal'
-import { durableFile } from '@base-kv/storage/internal'
+import { KvError, parseRangeId, type RangeId } from '@base-kv/base'
+import { durableFile } from '@base-kv/storage'
 
 /** Format 2 is a backup that lacks data. An earlier release must refuse it, because it could not say so. */
 const FORMAT = 2

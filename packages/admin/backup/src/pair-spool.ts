@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto'
 import { type FileHandle, open, unlink } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { packPairs, type Pair, unpackPairs } from '@base-kv/storage/internal'
+import { packPairs, type Pair, unpackPairs } from '@base-kv/storage'
 
 export interface SpooledPage {
   readonly at: number

@@ -1,9 +1,9 @@
 /** A range is stored as its `SnapshotChunk` messages, each after its length (u32, little-endian). */
 import { createHash } from 'node:crypto'
-import { KvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { SnapshotPart } from '@base-kv/range/internal'
-import { ChunkDecoder } from '@base-kv/store/internal'
+import { KvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { SnapshotPart } from '@base-kv/range'
+import { ChunkDecoder } from '@base-kv/store'
 import type { RangeEntry } from './manifest.ts'
 
 export const LENGTH_BYTES = 4

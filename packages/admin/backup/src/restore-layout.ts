@@ -6,8 +6,8 @@
  * the peers that have met the first one refuse it: it may have forgotten its votes.
  */
 import { createHash } from 'node:crypto'
-import { type StoreId, storeId } from '@base-kv/base/internal'
-import { revisionFloorAt } from '@base-kv/range/internal'
+import { type StoreId, storeId } from '@base-kv/base'
+import { revisionFloorAt } from '@base-kv/range'
 import type { BackupHeader } from './backup-medium.ts'
 
 const VOTERS = 3

@@ -10,9 +10,9 @@ import {
   replicaId,
   type StoreId,
   term,
-} from '@base-kv/base/internal'
-import { FIRST_LEVEL } from '@base-kv/landscape/internal'
-import { initialConfig } from '@base-kv/raft/internal'
+} from '@base-kv/base'
+import { FIRST_LEVEL } from '@base-kv/landscape'
+import { initialConfig } from '@base-kv/raft'
 import {
   decodeState,
   DetachedRecords,
@@ -21,8 +21,8 @@ import {
   firstState,
   type ReplicatedState,
   type SnapshotPart,
-} from '@base-kv/range/internal'
-import { emptySnapshot, type Pair, type PairMeta, type SnapshotLoad, type Storage } from '@base-kv/storage/internal'
+} from '@base-kv/range'
+import { emptySnapshot, type Pair, type PairMeta, type SnapshotLoad, type Storage } from '@base-kv/storage'
 import { readRangeFile } from './backup-directory.ts'
 import { gapsBetween } from './key-gaps.ts'
 import type { RangeEntry } from './manifest.ts'

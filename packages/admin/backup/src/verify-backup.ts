@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs'
 import { stat } from 'node:fs/promises'
-import { decodeState } from '@base-kv/range/internal'
+import { decodeState } from '@base-kv/range'
 import { directoryReader, refuseUrl } from './backup-directory.ts'
 import type { BackupReader } from './backup-medium.ts'
 import { streamReader } from './backup-stream.ts'

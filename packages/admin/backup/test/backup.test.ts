@@ -2,9 +2,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, jest } from '@jest/globals'
-import { KvError, silentLog } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { memoryNetwork } from '@base-kv/rpc/internal'
+import { KvError, silentLog } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { memoryNetwork } from '@base-kv/rpc'
 import {
   currentSimulation,
   get,
@@ -15,7 +15,7 @@ import {
   test,
 } from '@base-kv/sim/stores'
 import { backupPath } from '../src/backup-service.ts'
-import { BackupService, createBackup, restoreStore, verifyBackup } from '../src/internal.ts'
+import { BackupService, createBackup, restoreStore, verifyBackup } from '../src/index.ts'
 import { gapsBetween } from '../src/key-gaps.ts'
 
 const ADDRESS = 'node:1'

@@ -13,8 +13,8 @@ import {
   stopTimeDuringFileIo,
   test,
 } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
-import { createBackup, verifyBackup } from '../src/internal.ts'
+import { until } from '@base-kv/test-kit'
+import { createBackup, verifyBackup } from '../src/index.ts'
 
 const quiet = () => {}
 

@@ -1,8 +1,8 @@
 import { expect } from '@jest/globals'
-import { rangeId, silentLog } from '@base-kv/base/internal'
-import { memoryNetwork } from '@base-kv/rpc/internal'
+import { rangeId, silentLog } from '@base-kv/base'
+import { memoryNetwork } from '@base-kv/rpc'
 import { put, splitAt, startStores, test } from '@base-kv/sim/stores'
-import { BackupService, RestoreLayout, streamWriter, verifyBackup, writeBackup } from '../src/internal.ts'
+import { BackupService, RestoreLayout, streamWriter, verifyBackup, writeBackup } from '../src/index.ts'
 
 const ADDRESS = 'node:1'
 

@@ -1,7 +1,7 @@
 /** The selected service and its placement, which every view shares. */
 import { createContext } from 'preact'
 import { useContext } from 'preact/hooks'
-import type { PlacedRange, Placement } from '@base-kv/history/internal'
+import type { PlacedRange, Placement } from '@base-kv/history'
 import { type Polled, usePoll } from './api/hooks.ts'
 import { request, storePath } from './api/request.ts'
 import { compareNames } from './format.ts'

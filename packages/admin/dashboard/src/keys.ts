@@ -1,5 +1,5 @@
 /** Keys in the API's notation: UTF-8 text, `hex:…` or `base64:…`. */
-import type { PlacedRange } from '@base-kv/history/internal'
+import type { PlacedRange } from '@base-kv/history'
 
 /** One character for each byte, so that strings compare in key order. Undefined if the notation is invalid. */
 export function keyBytes(key: string): string | undefined {

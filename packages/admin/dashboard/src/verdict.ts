@@ -1,5 +1,5 @@
 /** The health of the cluster, which the header and the overview share. */
-import type { ClusterHealth } from '@base-kv/health/internal'
+import type { ClusterHealth } from '@base-kv/health'
 import { type Polled, usePoll } from './api/hooks.ts'
 import type { Cluster } from './cluster.ts'
 

@@ -1,6 +1,6 @@
 /** Computes a cluster's health from an observation. Pure. */
-import { type Boundary, showBytes } from '@base-kv/base/internal'
-import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
+import { type Boundary, showBytes } from '@base-kv/base'
+import { MACHINE_ATTRIBUTE } from '@base-kv/landscape'
 import { type JudgedRange, judgeRange } from './availability.ts'
 import { countMachines, shortageOf } from './cluster-size.ts'
 import { copiesIn } from './copy-progress.ts'

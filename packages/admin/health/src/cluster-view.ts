@@ -1,6 +1,6 @@
 /** Formats the survey of one service for display. */
-import { shortStore, storeNames } from '@base-kv/landscape/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import { shortStore, storeNames } from '@base-kv/landscape'
+import type { v1 } from '@base-kv/protocol'
 import { assessHealth } from './assess-health.ts'
 import type { ClusterDescription } from './description.ts'
 import { observeCluster } from './observe.ts'

@@ -2,9 +2,9 @@
  * What this package needs from the client library, which satisfies these types. It cannot import that library, whose
  * released entry point exports names of this package.
  */
-import type { Boundary, KvError } from '@base-kv/base/internal'
-import type { Route } from '@base-kv/landscape/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import type { Boundary, KvError } from '@base-kv/base'
+import type { Route } from '@base-kv/landscape'
+import type { v1 } from '@base-kv/protocol'
 
 /** The answers of all nodes that host one service. */
 export interface ClusterDescription {

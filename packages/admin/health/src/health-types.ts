@@ -1,5 +1,5 @@
 /** The health model shared by `base-kv status`, `GET /cluster/health`, readiness and metrics. */
-import type { v1 } from '@base-kv/protocol/internal'
+import type { v1 } from '@base-kv/protocol'
 
 /** Severity by problem code. `critical` makes a cluster unavailable, `warning` degraded; `info` changes nothing. */
 export const healthSeverities = {

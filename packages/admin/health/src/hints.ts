@@ -1,5 +1,5 @@
 /** What to do about each problem. A hint is built once, from the problem's cause or code, and no decision depends on its text. */
-import { forService } from '@base-kv/base/internal'
+import { forService } from '@base-kv/base'
 import {
   type ClusterObservation,
   type HealthProblem,

@@ -1,5 +1,5 @@
 /** Applies `voterImpairment` and the link probes to a survey: which voters count, and which nodes are degraded. */
-import { diskImpairment, type Impairment, voterImpairment } from '@base-kv/landscape/internal'
+import { diskImpairment, type Impairment, voterImpairment } from '@base-kv/landscape'
 import { type BrokenLinks, brokenLinksOf } from './links.ts'
 import { hasReplica, rangeName, type ServiceSurvey, spareVoters, type SurveyedRange } from './survey.ts'
 

@@ -1,5 +1,5 @@
 /** Quorums when some stores cannot reach each other. Raft needs a link in both directions between the leader and each voter. */
-import type { v1 } from '@base-kv/protocol/internal'
+import type { v1 } from '@base-kv/protocol'
 
 /** By store, the reachable stores with which it cannot exchange messages. Symmetric; empty in a healthy cluster. */
 export type BrokenLinks = ReadonlyMap<string, ReadonlySet<string>>

@@ -1,5 +1,5 @@
 /** How ranges withstand the loss of whole machines, for nodes that set `node.machine`. */
-import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
+import { MACHINE_ATTRIBUTE } from '@base-kv/landscape'
 import type { ClusterObservation } from './health-types.ts'
 import { spareDomains } from './links.ts'
 import { hasReplica, type SurveyedRange } from './survey.ts'

@@ -1,5 +1,5 @@
 /** Whether a node is ready, and whether nodes can be drained. Each check returns its obstacles. */
-import { poorlyLinked } from '@base-kv/landscape/internal'
+import { poorlyLinked } from '@base-kv/landscape'
 import { targetVoters } from './assess-health.ts'
 import type { ClusterObservation } from './health-types.ts'
 import { impairedVoters, withoutImpaired } from './impaired-voters.ts'

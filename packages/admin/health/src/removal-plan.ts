@@ -2,7 +2,7 @@
  * Plans how the ranges of a node do without it. `node decommission` checks the plan and leaves the moves to the balancers;
  * `cluster remove` executes it, so it works with the balancers disabled. Pure.
  */
-import { diskImpairment, poorlyLinked } from '@base-kv/landscape/internal'
+import { diskImpairment, poorlyLinked } from '@base-kv/landscape'
 import { targetVoters } from './assess-health.ts'
 import type { ClusterObservation } from './health-types.ts'
 import { withoutImpaired } from './impaired-voters.ts'

@@ -2,9 +2,9 @@
  * Reconciles the descriptors of reachable stores into the state of each range and of the key space. Health, the cluster
  * view, placement history, node removal and recovery all derive from the result.
  */
-import { type Boundary, compareKeys, rangeNamer, showBytesShort } from '@base-kv/base/internal'
-import { layClaims, type Route } from '@base-kv/landscape/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import { type Boundary, compareKeys, rangeNamer, showBytesShort } from '@base-kv/base'
+import { layClaims, type Route } from '@base-kv/landscape'
+import type { v1 } from '@base-kv/protocol'
 import type { ClusterDescription } from './description.ts'
 import type { ClusterMember, ClusterObservation } from './health-types.ts'
 import { type BrokenLinks, brokenLinksOf, spareDomains } from './links.ts'

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import type { ClusterDescription } from '@base-kv/client/internal'
-import { clusterView } from '../src/internal.ts'
+import { clusterView } from '../src/index.ts'
 
 const stores = ['aaaaaaaa-0', 'bbbbbbbb-0', 'cccccccc-0']
 

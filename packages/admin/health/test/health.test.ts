@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import type { KvClient } from '@base-kv/client/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import type { v1 } from '@base-kv/protocol'
 import {
   assessHealth,
   type ClusterObservation,
@@ -12,7 +12,7 @@ import {
   recoverCluster,
   recoveryRefusal,
   stopObstacles,
-} from '../src/internal.ts'
+} from '../src/index.ts'
 
 interface RangeSpec {
   voters: string

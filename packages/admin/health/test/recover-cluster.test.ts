@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import type { KvClient } from '@base-kv/client/internal'
-import { recoverCluster } from '../src/internal.ts'
+import { recoverCluster } from '../src/index.ts'
 
 const member = (service: string, node: string) => ({ id: `${service}-${node}`, service, node, address: node })
 

@@ -1,7 +1,7 @@
 /** Derives events from two successive placements. A change that is undone between them leaves no event. */
-import { compareKeys, shortRangeId } from '@base-kv/base/internal'
+import { compareKeys, shortRangeId } from '@base-kv/base'
 import { parseBytes } from '@base-kv/client/internal'
-import type { Failover } from '@base-kv/landscape/internal'
+import type { Failover } from '@base-kv/landscape'
 import type { LeaderChange } from './leader-changes.ts'
 import type { PlacedRange, Placement } from './placement.ts'
 

@@ -1,5 +1,5 @@
 /** Load by key span over time. Its size is independent of the number of ranges and the length of their keys. */
-import { compareKeys, showBytes } from '@base-kv/base/internal'
+import { compareKeys, showBytes } from '@base-kv/base'
 import { parseBytes } from '@base-kv/client/internal'
 import type { Stretch } from './outages.ts'
 

@@ -1,7 +1,7 @@
 /** Samples one node's view of the cluster. Sampling does no I/O, and reuses the placement while the view is unchanged. */
-import { type Clock, KvError } from '@base-kv/base/internal'
-import { surveyServices } from '@base-kv/health/internal'
-import type { ReplicaDescriptor } from '@base-kv/landscape/internal'
+import { type Clock, KvError } from '@base-kv/base'
+import { surveyServices } from '@base-kv/health'
+import type { ReplicaDescriptor } from '@base-kv/landscape'
 import { type ClusterEvent, eventsBetween } from './events.ts'
 import { HEAT_INTERVAL_MS, HeatLog, type HeatMap } from './heat.ts'
 import { LeaderChanges } from './leader-changes.ts'

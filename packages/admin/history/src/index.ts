@@ -1,7 +1,7 @@
-/** The released API of this package. The list does not grow. */
-// prettier-ignore
-export {
-  type ClusterEvent, type HeatMap, type NodeResources, type PlacedNode, type PlacedRange, type Placement,
-  type PlacementSource, type ReplicaLag, type RequestCounts, SAMPLE_INTERVAL_MS, type Traffic, type TrafficReport,
-} from './internal.ts'
-export { History, type HistoryDeps } from './released.ts'
+/** admin/history: current placement and recent history. Start with history.ts. */
+export type { ClusterEvent } from './events.ts'
+export type { HeatMap } from './heat.ts'
+export { History, type HistoryDeps, type ReplicaLag, SAMPLE_INTERVAL_MS } from './history.ts'
+export type { PlacedNode, PlacedRange, Placement, PlacementSource } from './placement.ts'
+export type { RequestCounts, Traffic, TrafficReport } from './traffic.ts'
+export type { NodeResources } from './node-resources.ts'

@@ -5,8 +5,8 @@
  * writes at full speed, and its smoothed rate stays too high for several windows. The highest report, which the balancers
  * use, would show that as traffic.
  */
-import type { RangeId } from '@base-kv/base/internal'
-import { HINT_WINDOW_MS, type Landscape, type SplitLoad } from '@base-kv/landscape/internal'
+import type { RangeId } from '@base-kv/base'
+import { HINT_WINDOW_MS, type Landscape, type SplitLoad } from '@base-kv/landscape'
 import { rangeUsage, rateOf } from '@base-kv/runtime/internal'
 
 export interface KeyRates {

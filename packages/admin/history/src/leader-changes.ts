@@ -2,8 +2,8 @@
  * Distinguishes planned transfers from elections. Descriptors do not say why a term began, so it is inferred: a change of leader is
  * an election if the former leader failed or did not step down, or if the range was unavailable meanwhile.
  */
-import { sharedTimes } from '@base-kv/base/internal'
-import type { Failover } from '@base-kv/landscape/internal'
+import { sharedTimes } from '@base-kv/base'
+import type { Failover } from '@base-kv/landscape'
 import type { PlacedRange, Placement, PlacementSource } from './placement.ts'
 
 /** How late the former leader's report can be: the longest pause between two reports of a node, and a second for gossip. */

@@ -1,7 +1,7 @@
 /** Where the replicas of a service are. Availability follows the health model. */
-import { type RangeId, showBytes } from '@base-kv/base/internal'
-import { type ClusterObservation, isUnavailable, judgeRange, type surveyServices } from '@base-kv/health/internal'
-import { emptyLandscape, type Landscape, MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
+import { type RangeId, showBytes } from '@base-kv/base'
+import { type ClusterObservation, isUnavailable, judgeRange, type surveyServices } from '@base-kv/health'
+import { emptyLandscape, type Landscape, MACHINE_ATTRIBUTE } from '@base-kv/landscape'
 import { keyRates } from './key-rates.ts'
 
 type Survey = ReturnType<typeof surveyServices>[number]

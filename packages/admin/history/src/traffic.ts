@@ -1,5 +1,5 @@
 /** Request rates and latency over time. Nodes exchange histograms, because percentiles cannot be added up. */
-import { LATENCY_BOUNDS_MS } from '@base-kv/base/internal'
+import { LATENCY_BOUNDS_MS } from '@base-kv/base'
 
 const INTERVAL_MS = 2_000
 const KEPT_MS = 15 * 60_000

@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals'
-import { LatencyHistogram } from '@base-kv/base/internal'
-import { emptyLandscape } from '@base-kv/landscape/internal'
+import { LatencyHistogram } from '@base-kv/base'
+import { emptyLandscape } from '@base-kv/landscape'
 import { HeatLog } from '../src/heat.ts'
 import { History as ReleasedHistory } from '../src/index.ts'
-import { History, type PlacedRange, type PlacementSource } from '../src/internal.ts'
+import { History, type PlacedRange, type PlacementSource } from '../src/index.ts'
 import { TrafficLog } from '../src/traffic.ts'
 
 const KV = 'kv.store'

@@ -1,7 +1,7 @@
 /** The events that a complete node records for planned changes, and for failures. */
 import { expect } from '@jest/globals'
 import { changeReplicas, lead, mergeAt, noBalancers, sleep, splitAt, startNodes, test } from '@base-kv/sim/nodes'
-import type { ClusterEvent } from '../src/internal.ts'
+import type { ClusterEvent } from '../src/index.ts'
 
 /** n2 leads, and n1 observes. Each request for the placement takes a sample, as an open dashboard does. */
 async function observedCluster() {

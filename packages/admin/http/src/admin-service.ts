@@ -2,10 +2,10 @@
  * Tunnels the admin API over gRPC, so that any gRPC client can use it with its certificate, from any machine, without a
  * second definition of the routes.
  */
-import { type Credentials, credentialsOf } from '@base-kv/access/internal'
-import { KvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { ServiceTable } from '@base-kv/rpc/internal'
+import { type Credentials, credentialsOf } from '@base-kv/access'
+import { KvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { ServiceTable } from '@base-kv/rpc'
 
 export const ADMIN_PATH = '/basekv.v1.Admin/Call'
 

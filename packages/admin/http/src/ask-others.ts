@@ -1,4 +1,4 @@
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 import type { AdminNode } from './admin-node.ts'
 import { ADMIN_PATH } from './admin-service.ts'
 

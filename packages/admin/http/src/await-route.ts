@@ -1,7 +1,7 @@
 /** A node learns of a split or a new leader through gossip, some time after the command that caused it has returned. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { clusterView, type RangeView } from '@base-kv/health/internal'
-import { effectiveRoute } from '@base-kv/landscape/internal'
+import { clusterView, type RangeView } from '@base-kv/health'
+import { effectiveRoute } from '@base-kv/landscape'
 import type { AdminNode } from './admin-node.ts'
 import { landscapeOf } from './landscape-endpoints.ts'
 

@@ -1,7 +1,7 @@
 /** Inspects and controls the balancers of the whole cluster. */
 import { Type } from '@sinclair/typebox'
-import { coerceQuantities, KvError, nearest } from '@base-kv/base/internal'
-import type { BalancerState, Change, Changed, NamedBalancer } from '@base-kv/steering/internal'
+import { coerceQuantities, KvError, nearest } from '@base-kv/base'
+import type { BalancerState, Change, Changed, NamedBalancer } from '@base-kv/steering'
 import type { AdminNode } from './admin-node.ts'
 import { DEFAULT_STORE, endpoint, isOn } from './endpoint.ts'
 import { landscapeOf } from './landscape-endpoints.ts'

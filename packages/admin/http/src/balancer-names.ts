@@ -2,8 +2,8 @@
  * Translates between the IDs that balancers use and the names that people use. Balancers cannot do it: they do not know the
  * names of nodes that are down, and some reasons come from plugins, failed commands or older nodes.
  */
-import { findRangeId, KvError, type RangeId, rangeNamer } from '@base-kv/base/internal'
-import { emptyLandscape, type Landscape, storeLabel } from '@base-kv/landscape/internal'
+import { findRangeId, KvError, type RangeId, rangeNamer } from '@base-kv/base'
+import { emptyLandscape, type Landscape, storeLabel } from '@base-kv/landscape'
 import type { AdminNode } from './admin-node.ts'
 import { mapOf, number } from './schema.ts'
 

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { gunzip } from 'node:zlib'
 import type { FastifyInstance } from 'fastify'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 
 const CONTENT_TYPES = new Map([
   ['index.html', 'text/html'],

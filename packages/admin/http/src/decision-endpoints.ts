@@ -1,7 +1,7 @@
 /** What the balancers would do now, and what they did, with their reasons. */
-import { KvError } from '@base-kv/base/internal'
-import { type Command, versionNumber } from '@base-kv/landscape/internal'
-import type { Plan } from '@base-kv/steering/internal'
+import { KvError } from '@base-kv/base'
+import { type Command, versionNumber } from '@base-kv/landscape'
+import type { Plan } from '@base-kv/steering'
 import type { AdminNode } from './admin-node.ts'
 import { askOthers } from './ask-others.ts'
 import { BalancerNames, figuresField, type Reasoned } from './balancer-names.ts'

@@ -1,6 +1,6 @@
 /** The graceful part of a stop: requests in flight finish, streams end, and new requests are refused as not applied. */
 import type { ServerResponse } from 'node:http'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 
 export class Stopping extends KvError {
   constructor() {

@@ -1,8 +1,8 @@
 /** What the balancers see, why they act or do not, and what they would do in another situation. */
 import { Type } from '@sinclair/typebox'
-import { type Boundary, coerceQuantities, KvError, type StoreId } from '@base-kv/base/internal'
-import { type Command, LOAD_SCALES_MS } from '@base-kv/landscape/internal'
-import { type Inspector, NEW_NODES_MAX, type Projection, type Usage, WHAT_IF_MAX_MS } from '@base-kv/steering/internal'
+import { type Boundary, coerceQuantities, KvError, type StoreId } from '@base-kv/base'
+import { type Command, LOAD_SCALES_MS } from '@base-kv/landscape'
+import { type Inspector, NEW_NODES_MAX, type Projection, type Usage, WHAT_IF_MAX_MS } from '@base-kv/steering'
 import type { AdminNode } from './admin-node.ts'
 import { askHost } from './ask-host.ts'
 import { balancerOf, invalidRules, ruleOverrides } from './balancer-endpoints.ts'

@@ -1,7 +1,7 @@
 /** Liveness and readiness probes, and the health of the cluster. */
-import { KvError, shortRangeId, toKvError } from '@base-kv/base/internal'
-import { isWriteOutage } from '@base-kv/health/internal'
-import type { RangeDescriptor } from '@base-kv/landscape/internal'
+import { KvError, shortRangeId, toKvError } from '@base-kv/base'
+import { isWriteOutage } from '@base-kv/health'
+import type { RangeDescriptor } from '@base-kv/landscape'
 import type { AdminNode } from './admin-node.ts'
 import { endpoint, isOn } from './endpoint.ts'
 import { clusterHealthSchema } from './health-schema.ts'

@@ -1,5 +1,5 @@
 import { Type } from '@sinclair/typebox'
-import { healthSeverities } from '@base-kv/health/internal'
+import { healthSeverities } from '@base-kv/health'
 import { flag, integer, listOf, named, orNull, record, text } from './schema.ts'
 
 const key = (which: string) =>

@@ -1,6 +1,6 @@
 /** Current placement, replication lag and recent history: what the dashboard shows. */
-import { KvError } from '@base-kv/base/internal'
-import type { History, NodeResources, ReplicaLag, TrafficReport } from '@base-kv/history/internal'
+import { KvError } from '@base-kv/base'
+import type { History, NodeResources, ReplicaLag, TrafficReport } from '@base-kv/history'
 import type { AdminNode } from './admin-node.ts'
 import { askOthers } from './ask-others.ts'
 import { DEFAULT_STORE, endpoint, isOn } from './endpoint.ts'

@@ -1,8 +1,8 @@
 /** Members, stores and ranges, from this node's gossiped view of the cluster. */
-import { compareStarts, contains, KvError, nearest } from '@base-kv/base/internal'
+import { compareStarts, contains, KvError, nearest } from '@base-kv/base'
 import { parseBytes } from '@base-kv/client/internal'
-import { effectiveRoute, type Landscape, listStores, matchStore } from '@base-kv/landscape/internal'
-import { parseAddress } from '@base-kv/rpc/internal'
+import { effectiveRoute, type Landscape, listStores, matchStore } from '@base-kv/landscape'
+import { parseAddress } from '@base-kv/rpc'
 import type { AdminNode } from './admin-node.ts'
 import { DEFAULT_STORE, endpoint } from './endpoint.ts'
 import { rangeJson, rangeSchema } from './range-json.ts'

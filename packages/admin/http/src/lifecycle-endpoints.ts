@@ -1,6 +1,6 @@
 /** The HTTP form of `base-kv node drain|undrain|decommission|can-stop` and `base-kv cluster accept-size|recover`. */
 import { Type } from '@sinclair/typebox'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { endpoint } from './endpoint.ts'
 import type { Lifecycle, LifecycleProgress, NodeNames } from './lifecycle.ts'
 import { flag, integer, listOf, named, record, requestBody, text, word } from './schema.ts'

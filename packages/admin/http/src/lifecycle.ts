@@ -1,4 +1,4 @@
-import type { NodeLifecycle, RecoveryReport, RecoveryRequest } from '@base-kv/health/internal'
+import type { NodeLifecycle, RecoveryReport, RecoveryRequest } from '@base-kv/health'
 
 /**
  * Operations on any node of the cluster, by name. Changes are idempotent, and resolve once the request is durable; the

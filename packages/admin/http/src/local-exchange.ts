@@ -10,7 +10,7 @@ import {
 } from 'node:http'
 import { Duplex } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
-import { KvError, limits } from '@base-kv/base/internal'
+import { KvError, limits } from '@base-kv/base'
 
 const ORIGIN = 'http://localhost'
 /** The path comes from a gRPC message, and percent-encoding can triple its length. */

@@ -1,5 +1,5 @@
 /** This node's Prometheus metrics. The number of series does not grow with the ranges. */
-import { LATENCY_BOUNDS_MS } from '@base-kv/base/internal'
+import { LATENCY_BOUNDS_MS } from '@base-kv/base'
 import type { MetricFamily, Reading } from './admin-node.ts'
 import { endpoint } from './endpoint.ts'
 import { text } from './schema.ts'

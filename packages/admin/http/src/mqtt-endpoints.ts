@@ -1,5 +1,5 @@
 /** The MQTT brokers of the cluster, and what their tenants store. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { endpoint } from './endpoint.ts'
 import { HttpError } from './problem.ts'
 import { flag, integer, listOf, named, orNull, record, text, word } from './schema.ts'

@@ -1,8 +1,8 @@
 /** Lists, sets and removes the pins that keep balancers from undoing splits and leader transfers. */
 import { Type } from '@sinclair/typebox'
-import { KvError } from '@base-kv/base/internal'
-import { effectiveRoute, storeOf } from '@base-kv/landscape/internal'
-import type { PinBook, PinTarget } from '@base-kv/steering/internal'
+import { KvError } from '@base-kv/base'
+import { effectiveRoute, storeOf } from '@base-kv/landscape'
+import type { PinBook, PinTarget } from '@base-kv/steering'
 import type { AdminNode } from './admin-node.ts'
 import { awaitRoute } from './await-route.ts'
 import { rangeNamed } from './balancer-names.ts'

@@ -1,7 +1,7 @@
 /** Error responses in the problem details format (RFC 9457). */
 import { STATUS_CODES } from 'node:http'
 import type { Static } from '@sinclair/typebox'
-import { errorCodes, KvError, type KvErrorCode, type KvErrorOptions, toKvError } from '@base-kv/base/internal'
+import { errorCodes, KvError, type KvErrorCode, type KvErrorOptions, toKvError } from '@base-kv/base'
 import { integer, listOf, named, record, text } from './schema.ts'
 
 export const PROBLEM_TYPE = 'application/problem+json'

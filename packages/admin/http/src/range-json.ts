@@ -1,6 +1,6 @@
 /** The JSON form of a replica, compatible with Apache BifroMQ. */
-import type { Boundary } from '@base-kv/base/internal'
-import { type RangeDescriptor, versionNumber } from '@base-kv/landscape/internal'
+import type { Boundary } from '@base-kv/base'
+import { type RangeDescriptor, versionNumber } from '@base-kv/landscape'
 import { flag, integer, listOf, named, orNull, record, text } from './schema.ts'
 
 const stores = listOf(text('Store ID'))

@@ -1,9 +1,9 @@
 /** Who may use the admin port at all. Access control, if it is on, then decides what each user may do. */
 import type { IncomingHttpHeaders } from 'node:http'
 import type { TLSSocket } from 'node:tls'
-import { isForeignHost } from '@base-kv/access/internal'
-import { KvError } from '@base-kv/base/internal'
-import { isLoopback } from '@base-kv/rpc/internal'
+import { isForeignHost } from '@base-kv/access'
+import { KvError } from '@base-kv/base'
+import { isLoopback } from '@base-kv/rpc'
 import { HttpError } from './problem.ts'
 
 /** Who may use the key routes. `local` means callers on this machine that come through no proxy. */

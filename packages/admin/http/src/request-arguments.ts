@@ -6,7 +6,7 @@
  */
 import { isUtf8 } from 'node:buffer'
 import type { IncomingHttpHeaders } from 'node:http'
-import { KvError, nearest } from '@base-kv/base/internal'
+import { KvError, nearest } from '@base-kv/base'
 import { type ArgumentName, argumentsAbout, type Endpoint } from './endpoint.ts'
 
 type Arguments = Partial<Record<ArgumentName, string>>

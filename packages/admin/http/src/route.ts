@@ -1,6 +1,6 @@
 /** Registers an endpoint as a Fastify route. Its schema drives both validation and the OpenAPI document. */
 import type { FastifyInstance, FastifyReply, FastifySchema } from 'fastify'
-import type { Log } from '@base-kv/base/internal'
+import type { Log } from '@base-kv/base'
 import type { AdminNode } from './admin-node.ts'
 import { type ArgumentName, argumentsAbout, type Endpoint, storeOf } from './endpoint.ts'
 import { PROBLEM_TYPE, problemSchema } from './problem.ts'

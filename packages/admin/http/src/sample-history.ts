@@ -1,6 +1,6 @@
-import type { Clock, Log } from '@base-kv/base/internal'
-import { SAMPLE_INTERVAL_MS } from '@base-kv/history/internal'
-import { throttledWarn } from '@base-kv/rpc/internal'
+import type { Clock, Log } from '@base-kv/base'
+import { SAMPLE_INTERVAL_MS } from '@base-kv/history'
+import { throttledWarn } from '@base-kv/rpc'
 import type { AdminNode } from './admin-node.ts'
 
 /** Timers can fire slightly early by the wall clock. */

@@ -8,7 +8,7 @@ import {
   type TUnsafe,
   Type,
 } from '@sinclair/typebox'
-import { assert } from '@base-kv/base/internal'
+import { assert } from '@base-kv/base'
 
 const registry = new Map<string, TSchema>()
 

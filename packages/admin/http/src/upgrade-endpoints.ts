@@ -1,7 +1,7 @@
 /** Inspecting and raising the cluster's feature level. */
 import { Type } from '@sinclair/typebox'
-import { KvError } from '@base-kv/base/internal'
-import { FIRST_LEVEL, LATEST_LEVEL, type UpgradeStatus, upgradeStatus } from '@base-kv/landscape/internal'
+import { KvError } from '@base-kv/base'
+import { FIRST_LEVEL, LATEST_LEVEL, type UpgradeStatus, upgradeStatus } from '@base-kv/landscape'
 import type { AdminNode } from './admin-node.ts'
 import { askOthers } from './ask-others.ts'
 import { endpoint } from './endpoint.ts'

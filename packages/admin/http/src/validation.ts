@@ -2,7 +2,7 @@
 import type { TSchema } from '@sinclair/typebox'
 import { Ajv, type ErrorObject, type ValidateFunction } from 'ajv'
 import type { FastifySchemaCompiler } from 'fastify'
-import { coerceQuantity, isDurationName, KvError, nearest } from '@base-kv/base/internal'
+import { coerceQuantity, isDurationName, KvError, nearest } from '@base-kv/base'
 import { dereference, namedSchemas } from './schema.ts'
 
 export const OBJECT_HINT = 'send a JSON object; GET /openapi.json describes its fields'

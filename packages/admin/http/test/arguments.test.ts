@@ -1,7 +1,7 @@
 /** A request reaches the store and key that it names, or is rejected with nothing changed. */
 import { afterAll, beforeEach, expect, test } from '@jest/globals'
 import type { KvClient } from '@base-kv/client/internal'
-import { landscapeOf } from '@base-kv/landscape/internal'
+import { landscapeOf } from '@base-kv/landscape'
 import { endpoints } from '../src/endpoints.ts'
 import { argumentsOf } from '../src/request-arguments.ts'
 import { startTestServer, store } from './test-server.ts'

@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { expect, test } from '@jest/globals'
-import { withResolvers } from '@base-kv/base/internal'
+import { withResolvers } from '@base-kv/base'
 import type { Client } from '@base-kv/client/internal'
 import { startTestServer } from './test-server.ts'
 

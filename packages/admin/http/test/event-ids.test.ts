@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 import * as fc from 'fast-check'
 import { applyDelta, DeltaEncoder } from '../src/keys/byte-delta.ts'
 import { type CursorBases, cursorOf, EventIds } from '../src/keys/event-ids.ts'

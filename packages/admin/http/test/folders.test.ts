@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import * as fc from 'fast-check'
-import { wholeKeySpace } from '@base-kv/base/internal'
+import { wholeKeySpace } from '@base-kv/base'
 import type { KeyValue } from '@base-kv/client/internal'
 import { readFolderPage, type Scanner } from '../src/keys/folder-page.ts'
 import { intervalOf } from '../src/keys/interval.ts'

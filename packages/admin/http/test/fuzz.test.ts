@@ -1,6 +1,6 @@
 /** Requests to the admin API: a line with method and path, then the body. */
 import { afterAll, expect, test } from '@jest/globals'
-import { fuzz } from '@base-kv/test-kit/internal'
+import { fuzz } from '@base-kv/test-kit'
 import { startTestServer } from './test-server.ts'
 
 const requests = [

@@ -2,10 +2,10 @@
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
-import { withResolvers } from '@base-kv/base/internal'
+import { withResolvers } from '@base-kv/base'
 import type { Client } from '@base-kv/client/internal'
-import { until } from '@base-kv/test-kit/internal'
-import type { AdminServer, KeyTraffic } from '../src/internal.ts'
+import { until } from '@base-kv/test-kit'
+import type { AdminServer, KeyTraffic } from '../src/index.ts'
 import { startTestServer } from './test-server.ts'
 
 const MIB = 1024 * 1024

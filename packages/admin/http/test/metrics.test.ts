@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { LatencyHistogram } from '@base-kv/base/internal'
+import { LatencyHistogram } from '@base-kv/base'
 import { startTestServer } from './test-server.ts'
 
 test('a histogram has cumulative buckets with inclusive bounds, in seconds', async () => {

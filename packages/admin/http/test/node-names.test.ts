@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from '@jest/globals'
-import { storeId } from '@base-kv/base/internal'
-import { landscapeOf, type StoreDescriptor } from '@base-kv/landscape/internal'
-import type { AdminServer } from '../src/internal.ts'
+import { storeId } from '@base-kv/base'
+import { landscapeOf, type StoreDescriptor } from '@base-kv/landscape'
+import type { AdminServer } from '../src/index.ts'
 import { startTestServer, store } from './test-server.ts'
 
 const other = { ...store, id: storeId('710dc192-4641-4b31-bde1-a36329b33273'), node: 'n2' }

@@ -1,8 +1,8 @@
 import { afterEach, expect, test } from '@jest/globals'
-import { rangeId, shortRangeId } from '@base-kv/base/internal'
-import { assessHealth } from '@base-kv/health/internal'
-import { landscapeOf, type RangeDescriptor } from '@base-kv/landscape/internal'
-import type { AdminServer } from '../src/internal.ts'
+import { rangeId, shortRangeId } from '@base-kv/base'
+import { assessHealth } from '@base-kv/health'
+import { landscapeOf, type RangeDescriptor } from '@base-kv/landscape'
+import type { AdminServer } from '../src/index.ts'
 import { startTestServer, store } from './test-server.ts'
 
 let server: AdminServer

@@ -1,8 +1,8 @@
 /** Answers that real nodes give only now and then. */
 import { afterEach, describe, expect, test } from '@jest/globals'
-import { landscapeOf } from '@base-kv/landscape/internal'
-import type { Changed } from '@base-kv/steering/internal'
-import type { AdminServer } from '../src/internal.ts'
+import { landscapeOf } from '@base-kv/landscape'
+import type { Changed } from '@base-kv/steering'
+import type { AdminServer } from '../src/index.ts'
 import { startTestServer, store } from './test-server.ts'
 
 let server: AdminServer | undefined

@@ -1,12 +1,12 @@
 /** An admin server over a node that has one store and one balancer. */
-import type { AccessControl } from '@base-kv/access/internal'
-import { hostId, KvError, silentLog, storeId } from '@base-kv/base/internal'
-import { assessHealth } from '@base-kv/health/internal'
-import { landscapeOf, type StoreDescriptor } from '@base-kv/landscape/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { RpcChannel, TlsOptions } from '@base-kv/rpc/internal'
-import type { Changed, Plan, BalancerControl } from '@base-kv/steering/internal'
-import { type AdminNode, type AdminServer, type KeyRoutesOptions, startAdminServer } from '../src/internal.ts'
+import type { AccessControl } from '@base-kv/access'
+import { hostId, KvError, silentLog, storeId } from '@base-kv/base'
+import { assessHealth } from '@base-kv/health'
+import { landscapeOf, type StoreDescriptor } from '@base-kv/landscape'
+import { v1 } from '@base-kv/protocol'
+import type { RpcChannel, TlsOptions } from '@base-kv/rpc'
+import type { Changed, Plan, BalancerControl } from '@base-kv/steering'
+import { type AdminNode, type AdminServer, type KeyRoutesOptions, startAdminServer } from '../src/index.ts'
 
 const clock = { monotonicMs: () => 0, wallMs: () => 0 }
 

@@ -1,6 +1,6 @@
 /** One call to the first endpoint that answers. */
-import { EndpointFailures, KvError, toKvError } from '@base-kv/base/internal'
-import type { RpcChannel } from '@base-kv/rpc/internal'
+import { EndpointFailures, KvError, toKvError } from '@base-kv/base'
+import type { RpcChannel } from '@base-kv/rpc'
 import { type ClientFlags, clientOptions } from './client-options.ts'
 
 export interface EndpointCall {
@@ -60,7 +60,7 @@ export function withLiveEndpoint<T>(
  * from gossip then avoids a node that is cut off, whose view is stale and whose changes reach no other, and a node that hangs.
  */
 export async function bestConnectedFirst(flags: ClientFlags): Promise<ClientFlags> {
-  const { v1 } = await import('@base-kv/protocol/internal')
+  const { v1 } = await import('@base-kv/protocol')
   return withEndpoints(flags, async (endpoints) => {
     if (endpoints.count === 1) return flags
     const ranked = await endpoints.rank(async (endpoint) => {
@@ -80,7 +80,7 @@ export async function bestConnectedFirst(flags: ClientFlags): Promise<ClientFlag
 
 async function withEndpoints<T>(flags: ClientFlags, use: (endpoints: Endpoints) => Promise<T>): Promise<T> {
   const { endpoints: addresses, timeoutMs = 5_000, tls, token } = await clientOptions(flags)
-  const { openChannel, tokenOptions } = await import('@base-kv/rpc/internal')
+  const { openChannel, tokenOptions } = await import('@base-kv/rpc')
   const endpoints = new Endpoints(addresses, timeoutMs, (address) =>
     openChannel(address, { ...(tls && { tls }), ...tokenOptions(token) }),
   )

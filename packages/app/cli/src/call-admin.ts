@@ -1,6 +1,6 @@
 /** Calls the admin API over gRPC, so that `--endpoints` and certificates apply. */
-import { errorCodes, KvError, type KvErrorCode, receivedReason } from '@base-kv/base/internal'
-import type { AdminResponses } from '@base-kv/http/internal'
+import { errorCodes, KvError, type KvErrorCode, receivedReason } from '@base-kv/base'
+import type { AdminResponses } from '@base-kv/http'
 import { askEndpoint, withLiveEndpoint } from './ask-endpoint.ts'
 import type { ClientFlags } from './client-options.ts'
 
@@ -44,7 +44,7 @@ export async function withAdmin<T>(
 }
 
 async function encode(flags: ClientFlags, { method = 'GET', path, query = {}, body }: AdminCall): Promise<Uint8Array> {
-  const { v1 } = await import('@base-kv/protocol/internal')
+  const { v1 } = await import('@base-kv/protocol')
   const search = new URLSearchParams({ store_name: flags.store ?? 'kv.store', ...query })
   return v1.AdminRequest.encode({
     method,
@@ -54,7 +54,7 @@ async function encode(flags: ClientFlags, { method = 'GET', path, query = {}, bo
 }
 
 async function decode<Json>(bytes: Uint8Array): Promise<Json> {
-  const { v1 } = await import('@base-kv/protocol/internal')
+  const { v1 } = await import('@base-kv/protocol')
   const reply = v1.AdminReply.decode(bytes)
   const json = JSON.parse(Buffer.from(reply.body).toString()) as Json
   if (reply.status < 400) return json

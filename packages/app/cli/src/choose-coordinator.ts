@@ -1,5 +1,5 @@
-import { KvError, toKvError } from '@base-kv/base/internal'
-import type { ClusterHealth } from '@base-kv/health/internal'
+import { KvError, toKvError } from '@base-kv/base'
+import type { ClusterHealth } from '@base-kv/health'
 import { callAdmin } from './call-admin.ts'
 import { type ClientFlags, clientOptions } from './client-options.ts'
 

@@ -1,5 +1,5 @@
 /** The options that every command has which talks to a cluster, and the client made from them. */
-import { KvError, limits, parseDurationMs } from '@base-kv/base/internal'
+import { KvError, limits, parseDurationMs } from '@base-kv/base'
 import type { AnyClientOptions, ClusterDescription, CurrentClient } from '@base-kv/client/internal'
 import { Command, Option } from 'commander'
 import { addRenamedOption } from './command.ts'

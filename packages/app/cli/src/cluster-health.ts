@@ -1,5 +1,5 @@
 /** The health of all services, computed from the nodes' own answers with the model behind `GET /cluster/health`. */
-import { toKvError } from '@base-kv/base/internal'
+import { toKvError } from '@base-kv/base'
 import type { ClusterDescription } from '@base-kv/client/internal'
 import {
   assessHealth,
@@ -13,7 +13,7 @@ import {
   observeCluster,
   servedServices,
   type StoreRef,
-} from '@base-kv/health/internal'
+} from '@base-kv/health'
 import { callAdmin } from './call-admin.ts'
 import { type ClientFlags, givenEndpoints, parseDuration, withClient } from './client-options.ts'
 import { bestInformedFirst, type BrokerList, listBrokers } from './mqtt-overview.ts'

@@ -1,6 +1,6 @@
 /** Helpers for defining commands. */
 import { Command, Option } from 'commander'
-import { KvError, parseNumber } from '@base-kv/base/internal'
+import { KvError, parseNumber } from '@base-kv/base'
 import { fitExamples } from './help.ts'
 
 /** The headings of the root's help that `cluster` shares. */

@@ -1,7 +1,11 @@
-/** The released API of this package. The list does not grow. */
-// prettier-ignore
-export {
-  cliMain, dataPath, environmentForNodes, exitCleanup, fetchView, interruption, isAlive, logPath, type NodeSurroundings,
-  runCli, temporaryCluster, type TemporaryCluster,
-} from './internal.ts'
-export { lastWill, lookAt } from './released.ts'
+/** app/cli: the `base-kv` command. Start with main.ts (the process) and program.ts (the tree of commands). */
+export { runCli } from './run-cli.ts'
+export { interruption } from './cluster/interruption.ts'
+export { configPath, dataPath, logPath } from './cluster/cluster-folder.ts'
+export { exitCleanup } from './cluster/exit-cleanup.ts'
+export { isAlive } from './cluster/process-identity.ts'
+export { fetchView } from './cluster/readiness.ts'
+export { type NodeSurroundings, type TemporaryCluster, temporaryCluster } from './cluster/temporary-cluster.ts'
+export { environmentForNodes, updateConfig, writeNodeConfig } from './cluster/node-config-file.ts'
+export { main as cliMain } from './cluster/spawn-node.ts'
+export { trialEnvironment } from './cluster/trial-defaults.ts'

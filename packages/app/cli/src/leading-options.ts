@@ -1,6 +1,6 @@
 /** Client options may precede the command, so that an alias can hold them. */
 import { Command, type Option } from 'commander'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { addClientOptions } from './client-options.ts'
 import { subcommand } from './command.ts'
 

@@ -1,5 +1,5 @@
 /** The entry point of the `base-kv` process. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { printError } from './output/print-error.ts'
 import { printWarning } from './output/print-warning.ts'
 import { handleOutputErrors } from './output/standard-output.ts'

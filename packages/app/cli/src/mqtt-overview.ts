@@ -1,5 +1,5 @@
 /** Asks the best-informed node about the MQTT brokers. */
-import { KvError, toKvError } from '@base-kv/base/internal'
+import { KvError, toKvError } from '@base-kv/base'
 import type { ClusterDescription } from '@base-kv/client/internal'
 import { callAdmin, type Read } from './call-admin.ts'
 import type { ClientFlags } from './client-options.ts'

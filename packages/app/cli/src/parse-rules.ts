@@ -6,7 +6,7 @@ import {
   nearest,
   refuseDuplicateFields,
   ZONES_RULE,
-} from '@base-kv/base/internal'
+} from '@base-kv/base'
 
 export type RuleValue = number | string[]
 

@@ -1,4 +1,4 @@
-import { KvError, parseDurationMs } from '@base-kv/base/internal'
+import { KvError, parseDurationMs } from '@base-kv/base'
 
 /**
  * Parses a pin duration into the API's `pinMs`.

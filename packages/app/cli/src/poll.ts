@@ -1,4 +1,4 @@
-import { type PollOptions, pollUntil, type Timers } from '@base-kv/base/internal'
+import { type PollOptions, pollUntil, type Timers } from '@base-kv/base'
 
 // The client and config packages have the same, but a command such as `cluster down` should not wait for them to load.
 const clock = { monotonicMs: (): number => performance.now(), wallMs: (): number => Date.now() }

@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { addClientOptions } from './client-options.ts'
 import { command, type ExitSlot, withExamples } from './command.ts'
 

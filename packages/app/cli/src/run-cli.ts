@@ -1,5 +1,5 @@
 import { type Command, CommanderError } from 'commander'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { argumentCheck } from './arguments/check-arguments.ts'
 import { commandPath, subcommand } from './command.ts'
 import { moveLeadingOptions } from './leading-options.ts'

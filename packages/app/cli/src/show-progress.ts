@@ -1,6 +1,6 @@
 /** Shows how far the nodes are with copying, verifying or compacting the ranges that a command waits for. */
-import { formatSize, shortRangeId } from '@base-kv/base/internal'
-import type { DataWork } from '@base-kv/landscape/internal'
+import { formatSize, shortRangeId } from '@base-kv/base'
+import type { DataWork } from '@base-kv/landscape'
 import { escapeControls } from './output/escape.ts'
 
 /** The time before the first line about a piece of work, and between its lines. */

@@ -1,4 +1,4 @@
-import type { ClusterHealth } from '@base-kv/health/internal'
+import type { ClusterHealth } from '@base-kv/health'
 import { callAdmin } from './call-admin.ts'
 import type { ClientFlags } from './client-options.ts'
 

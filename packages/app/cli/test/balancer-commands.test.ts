@@ -1,7 +1,7 @@
 /** What-if, pins, why and the load generator against a scripted cluster. */
 import { expect } from '@jest/globals'
 import { noBalancers, type NodeCluster, sleep, startNodes, test } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { ok, preSplit, run } from './simulated-cli.ts'
 
 interface Load {

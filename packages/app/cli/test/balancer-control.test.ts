@@ -1,9 +1,9 @@
 /** Operators' changes, the display of rules, and slow nodes, against a scripted cluster. */
 import { expect, jest } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { KvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import { type NodeCluster, sleep, startNodes, test } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { ok, run } from './simulated-cli.ts'
 
 async function startReady(count: number) {

@@ -1,6 +1,6 @@
 /** The balancer commands and routes use node names, short range IDs and real units, and say what they did. */
 import { expect } from '@jest/globals'
-import { shortRangeId } from '@base-kv/base/internal'
+import { shortRangeId } from '@base-kv/base'
 import { type NodeCluster, sleep, startNodes, test } from '@base-kv/sim/nodes'
 import { ok, preSplit, run, start } from './simulated-cli.ts'
 

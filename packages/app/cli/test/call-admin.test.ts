@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
-import { errorCodes, KvError, type Log } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { type RpcServer, startRpcServer } from '@base-kv/rpc/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { errorCodes, KvError, type Log } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { type RpcServer, startRpcServer } from '@base-kv/rpc'
+import { until } from '@base-kv/test-kit'
 import { callAdmin } from '../src/call-admin.ts'
 
 const log: Log = { debug() {}, info() {}, warn() {}, error() {}, child: () => log }

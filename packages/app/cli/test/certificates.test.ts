@@ -1,9 +1,9 @@
 /** Issued certificates in real handshakes: each fault is named on the side that can see it. */
 import { X509Certificate } from 'node:crypto'
 import { beforeAll, expect, test } from '@jest/globals'
-import { type KvError, silentLog } from '@base-kv/base/internal'
-import { certificateProblem, openChannel, startRpcServer, type TlsOptions } from '@base-kv/rpc/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { type KvError, silentLog } from '@base-kv/base'
+import { certificateProblem, openChannel, startRpcServer, type TlsOptions } from '@base-kv/rpc'
+import { until } from '@base-kv/test-kit'
 import { type CertificateRequest, issueCertificate, type KeyPair } from '../src/security/issue-certificate.ts'
 
 const LAST_WEEK = Date.now() - 7 * 24 * 3_600_000

@@ -1,9 +1,9 @@
 /** `base-kv cluster recover` against a scripted cluster: every state has a way out, and the hints lead to it. */
 import { randomUUID } from 'node:crypto'
 import { describe, expect } from '@jest/globals'
-import { logIndex, rangeId, replicaId, storeId, term } from '@base-kv/base/internal'
-import { LATEST_LEVEL } from '@base-kv/landscape/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { logIndex, rangeId, replicaId, storeId, term } from '@base-kv/base'
+import { LATEST_LEVEL } from '@base-kv/landscape'
+import { v1 } from '@base-kv/protocol'
 import {
   type ClusterNode,
   noBalancers,
@@ -14,8 +14,8 @@ import {
   test,
   text,
 } from '@base-kv/sim/nodes'
-import { emptySnapshot } from '@base-kv/storage/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { emptySnapshot } from '@base-kv/storage'
+import { until } from '@base-kv/test-kit'
 import * as cli from './simulated-cli.ts'
 
 const run = (c: NodeCluster, line: string) => cli.run(c, `${line} -o table`)

@@ -1,7 +1,7 @@
 /** A cluster with fewer voters or machines than it had is degraded until `cluster accept-size`, however it lost them. */
 import { expect } from '@jest/globals'
 import { NodeCluster, sleep, startNodes, test } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { ok, run } from './simulated-cli.ts'
 
 const TWO_SERVICES = { settings: { stores: ['kv.store', 'dist.worker'] } }

@@ -1,6 +1,6 @@
 /** How arguments and the environment are read, before any node is contacted. */
 import { afterEach, expect, test } from '@jest/globals'
-import { EndpointFailures, type ErrorReason, KvError } from '@base-kv/base/internal'
+import { EndpointFailures, type ErrorReason, KvError } from '@base-kv/base'
 import { parseEndpoints } from '../src/endpoints.ts'
 import { moveLeadingOptions } from '../src/leading-options.ts'
 import { explainUnreachable } from '../src/output/explain-unreachable.ts'

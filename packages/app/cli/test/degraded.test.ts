@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { describe, expect } from '@jest/globals'
 import { type ClusterNode, lead, type NodeCluster, noBalancers, sleep, startNodes, test } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { ok, run } from './simulated-cli.ts'
 
 type Three = [ClusterNode, ClusterNode, ClusterNode]

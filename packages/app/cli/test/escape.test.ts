@@ -1,6 +1,6 @@
 import { afterEach, expect, jest, test } from '@jest/globals'
 import { parse } from 'yaml'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { printError } from '../src/output/print-error.ts'
 import { print } from '../src/output/print.ts'
 import { table } from '../src/output/table.ts'

@@ -1,8 +1,8 @@
 /** Which feature level a cluster has, as nodes of two releases bootstrap it, join it and are upgraded. */
 import { describe, expect } from '@jest/globals'
-import { LATEST_LEVEL } from '@base-kv/landscape/internal'
+import { LATEST_LEVEL } from '@base-kv/landscape'
 import { ClientLoad, noBalancers, NodeCluster, sleep, startNodes, test, text } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { levelsOf, ok, reaches, replaceRelease, run, startAtLevel } from './upgrade-cluster.ts'
 
 describe('without `cluster upgrade`', () => {

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import stringWidth from 'string-width'
-import type { ClusterHealth } from '@base-kv/health/internal'
+import type { ClusterHealth } from '@base-kv/health'
 import { briefHealth, showHealth } from '../src/output/show-health.ts'
 import { pagedTable, table } from '../src/output/table.ts'
 

@@ -1,7 +1,7 @@
 /** An operator runs the commands that the tools suggest, exactly as they are printed. */
 import { expect } from '@jest/globals'
 import { type NodeCluster, sleep, startNodes, test } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { ok, run } from './simulated-cli.ts'
 
 const commandsIn = (text: string): string[] => [...text.matchAll(/`base-kv ([^`]+)`/g)].map(([, line]) => line!)

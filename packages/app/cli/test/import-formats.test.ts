@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream'
 import { describe, expect, test } from '@jest/globals'
 import * as fc from 'fast-check'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { pipeInput } from '../src/import/input.ts'
 import type { ReadFlags } from '../src/import/record.ts'
 import { openSource } from '../src/import/source.ts'

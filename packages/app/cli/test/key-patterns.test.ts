@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { seededRandom } from '@base-kv/test-kit/internal'
+import { seededRandom } from '@base-kv/test-kit'
 import { keyPatterns } from '../src/load/key-patterns.ts'
 
 function draw(pattern: keyof typeof keyPatterns, elapsedMs = 0) {

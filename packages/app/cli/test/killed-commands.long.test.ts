@@ -5,7 +5,7 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { describe, expect } from '@jest/globals'
 import { type ClusterNode, sleep, test, text } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { KEYS, Site } from './fault-matrix/site.ts'
 import { KILLED, type RunningCommand } from './simulated-cli.ts'
 

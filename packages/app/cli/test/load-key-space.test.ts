@@ -1,6 +1,6 @@
 /** Where `load` puts its keys in a cluster with many ranges. */
 import { expect, jest } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { type NodeCluster, noBalancers, startNodes, test } from '@base-kv/sim/nodes'
 import { spreadPrefix } from '../src/load/key-space.ts'
 import { ok, preSplit } from './simulated-cli.ts'

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, jest } from '@jest/globals'
-import { KvError, limits, toKvError } from '@base-kv/base/internal'
+import { KvError, limits, toKvError } from '@base-kv/base'
 import {
   type ClusterNode,
   noBalancers,

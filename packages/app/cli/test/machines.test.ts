@@ -1,7 +1,7 @@
 /** Complete nodes that share machines, and the copysets that they form. */
 import { expect } from '@jest/globals'
 import { NodeCluster, sleep, startNodes, test, text } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { ok } from './simulated-cli.ts'
 
 const keyOf = (range: number): Buffer => Buffer.from([range * 8])

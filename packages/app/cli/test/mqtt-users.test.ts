@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, jest, test } from '@jest/globals'
-import { hashPassword } from '@base-kv/mqtt-broker/internal'
+import { hashPassword } from '@base-kv/mqtt-broker'
 import { removeUser } from '../src/commands/mqtt-users.ts'
 
 test('concurrent edits of a users file all apply', async () => {

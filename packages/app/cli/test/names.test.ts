@@ -1,6 +1,6 @@
 /** The CLI and the admin API accept the names that tables show, and errors use the same names. */
 import { expect } from '@jest/globals'
-import { shortRangeId } from '@base-kv/base/internal'
+import { shortRangeId } from '@base-kv/base'
 import { converged, noBalancers, startNodes, test } from '@base-kv/sim/nodes'
 import { ok, run } from './simulated-cli.ts'
 

@@ -2,7 +2,7 @@ import { afterAll, expect, test } from '@jest/globals'
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { loadNodeConfig } from '@base-kv/daemon/internal'
+import { loadNodeConfig } from '@base-kv/daemon'
 import { writeNodeConfig } from '../src/cluster/node-config-file.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'base-kv-config-'))

@@ -1,8 +1,8 @@
 /** What the commands and the routes behind the dashboard say during a bootstrap, a join and an outage. */
 import { expect, jest } from '@jest/globals'
-import { NodePeers } from '@base-kv/server/internal'
+import { NodePeers } from '@base-kv/server'
 import { type ClusterNode, NodeCluster, noBalancers, sleep, startNodes, test } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { ok, run } from './simulated-cli.ts'
 
 const NEW = /bootstrap|new cluster|not joined a cluster/i

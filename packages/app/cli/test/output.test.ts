@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { codeWord, showBytes, showBytesShort } from '@base-kv/base/internal'
+import { codeWord, showBytes, showBytesShort } from '@base-kv/base'
 import * as fc from 'fast-check'
 import { parseBytes } from '@base-kv/client/internal'
 import { parseDuration } from '../src/client-options.ts'

@@ -1,6 +1,6 @@
 /** Planned changes under load raise no alarm, and real outages do. */
 import { expect } from '@jest/globals'
-import type { ClusterHealth } from '@base-kv/health/internal'
+import type { ClusterHealth } from '@base-kv/health'
 import {
   changeReplicas,
   ClientLoad,
@@ -14,7 +14,7 @@ import {
   startNodes,
   test,
 } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { run } from './simulated-cli.ts'
 
 const KEYS = ['chain/2', 'm', 'writers/2']

@@ -1,5 +1,5 @@
 import { afterEach, expect, jest, test } from '@jest/globals'
-import { freeBasePort } from '@base-kv/test-kit/internal'
+import { freeBasePort } from '@base-kv/test-kit'
 import { reserveBasePort } from '../src/cluster/ports.ts'
 
 afterEach(() => void jest.restoreAllMocks())

@@ -1,8 +1,8 @@
 /** The pre-splitting of `cluster up --ranges`, and a cluster with more ranges than a node describes at a time. */
 import { expect } from '@jest/globals'
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 import { bytes as key, noBalancers, startNodes, test, text } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { preSplit } from './simulated-cli.ts'
 
 test('hundreds of ranges are led evenly, Describe pages and selects them, and a client finds each one', async () => {

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { expect, test } from '@jest/globals'
-import { isLinuxFor, until } from '@base-kv/test-kit/internal'
+import { isLinuxFor, until } from '@base-kv/test-kit'
 import { ProcessTree } from '../src/lock/process-tree.ts'
 
 const onLinux = isLinuxFor('process trees', '/proc') ? test : test.skip

@@ -1,7 +1,7 @@
 /** `base-kv range …` against a scripted cluster: refusals with their messages and exit codes, and recovery. */
 import { PassThrough } from 'node:stream'
 import { describe, expect, jest } from '@jest/globals'
-import { versionNumber } from '@base-kv/landscape/internal'
+import { versionNumber } from '@base-kv/landscape'
 import {
   ClientLoad,
   converged,
@@ -13,8 +13,8 @@ import {
   text,
   voters,
 } from '@base-kv/sim/nodes'
-import { PinBook } from '@base-kv/steering/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { PinBook } from '@base-kv/steering'
+import { until } from '@base-kv/test-kit'
 import { ok, preSplit, run, start } from './simulated-cli.ts'
 
 async function startSplitAt(...keys: string[]) {

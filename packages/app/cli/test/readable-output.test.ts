@@ -1,6 +1,6 @@
 /** What `status`, `range`, `balancer` and `load` tell a person, while programs get the same values as before. */
 import { expect, jest } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import type { KvClient } from '@base-kv/client/internal'
 import { noBalancers, type NodeCluster, sleep, startNodes, test } from '@base-kv/sim/nodes'
 import { defaultSnapshotPace } from '../../../base-kv/store/src/snapshot/snapshot-pace.ts'

@@ -1,5 +1,5 @@
 import { expect } from '@jest/globals'
-import { defaultCompactionOptions } from '@base-kv/range/internal'
+import { defaultCompactionOptions } from '@base-kv/range'
 import {
   type ClusterNode,
   currentSimulation,
@@ -10,7 +10,7 @@ import {
   startNodes,
   test,
 } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { ok } from './simulated-cli.ts'
 
 test.each(['m', 'mz'])(

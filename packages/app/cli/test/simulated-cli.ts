@@ -1,9 +1,9 @@
 /** Runs commands in this process against a scripted cluster: the clients and channels that they open are the simulator's. */
 import { jest } from '@jest/globals'
-import * as brokerState from '@base-kv/broker-state/internal'
+import * as brokerState from '@base-kv/broker-state'
 import * as client from '@base-kv/client/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import * as rpc from '@base-kv/rpc/internal'
+import { v1 } from '@base-kv/protocol'
+import * as rpc from '@base-kv/rpc'
 import { ClientProcess, type NodeCluster, stopTimeDuringFileIo } from '@base-kv/sim/nodes'
 
 let deps: client.ClientDeps
@@ -12,11 +12,11 @@ jest.unstable_mockModule('@base-kv/client/internal', () => ({
   ...client,
   openClient: (options: client.ClientOptions) => client.openClient(options, deps),
 }))
-jest.unstable_mockModule('@base-kv/broker-state/internal', () => ({
+jest.unstable_mockModule('@base-kv/broker-state', () => ({
   ...brokerState,
   openBrokerState: (options: client.ClientOptions) => brokerState.openBrokerState(options, deps),
 }))
-jest.unstable_mockModule('@base-kv/rpc/internal', () => ({
+jest.unstable_mockModule('@base-kv/rpc', () => ({
   ...rpc,
   openChannel: (address: string) => deps.openChannel(address, {}),
 }))

@@ -1,6 +1,6 @@
 /** `base-kv cluster recover` from survivors that missed splits and merges. */
 import { afterEach, expect } from '@jest/globals'
-import { defaultCompactionOptions } from '@base-kv/range/internal'
+import { defaultCompactionOptions } from '@base-kv/range'
 import {
   type ClusterNode,
   lead,
@@ -13,7 +13,7 @@ import {
   startNodes,
   test,
 } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { ok } from './simulated-cli.ts'
 
 type Five = [ClusterNode, ClusterNode, ClusterNode, ClusterNode, ClusterNode]

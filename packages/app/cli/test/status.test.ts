@@ -1,8 +1,8 @@
 /** What `base-kv status` and `base-kv members` show about the members of a scripted cluster. */
 import { expect, jest } from '@jest/globals'
 import { ClientProcess, converged, type NodeCluster, sleep, startNodes, test } from '@base-kv/sim/nodes'
-import { Store } from '@base-kv/store/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { Store } from '@base-kv/store'
+import { until } from '@base-kv/test-kit'
 import { ok, run } from './simulated-cli.ts'
 
 test('status warns about a member that would bootstrap alone, and members shows its new host ID', async () => {

@@ -1,7 +1,7 @@
 /** Scripted clusters that an earlier release created. */
-import { LATEST_LEVEL } from '@base-kv/landscape/internal'
+import { LATEST_LEVEL } from '@base-kv/landscape'
 import { type ClusterNode, NodeCluster, type NodeClusterOptions, sleep } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import * as cli from './simulated-cli.ts'
 
 export const run = (c: NodeCluster, line: string): ReturnType<typeof cli.run> => cli.run(c, `${line} -o table`)

@@ -1,8 +1,8 @@
 /** Validates and normalizes the value of one setting. */
 import { isIP } from 'node:net'
 import { resolve } from 'node:path'
-import { isDurationName } from '@base-kv/base/internal'
-import { isWildcard, parseAddress } from '@base-kv/rpc/internal'
+import { isDurationName } from '@base-kv/base'
+import { isWildcard, parseAddress } from '@base-kv/rpc'
 import { coerce } from './coerce.ts'
 import { isGivenBalancers } from './given-balancers.ts'
 import { configError, type Given, givenText } from './origin.ts'

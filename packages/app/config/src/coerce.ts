@@ -1,5 +1,5 @@
 /** Converts the ways people write a value to its canonical form. Anything else is returned unchanged, for validation to reject. */
-import { coerceQuantity, parseSizeBytes } from '@base-kv/base/internal'
+import { coerceQuantity, parseSizeBytes } from '@base-kv/base'
 import type { SettingSpec } from './setting-spec.ts'
 
 export function coerce({ key, type }: SettingSpec, value: unknown): unknown {

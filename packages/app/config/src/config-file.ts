@@ -4,7 +4,7 @@
  */
 import { readFileSync, statSync } from 'node:fs'
 import { type Document, isMap, isScalar, LineCounter, type Node, parseDocument } from 'yaml'
-import { KvError, nearest } from '@base-kv/base/internal'
+import { KvError, nearest } from '@base-kv/base'
 import { expandYaml } from './expand-yaml.ts'
 import { balancersFromYaml } from './given-balancers.ts'
 import { configError, type Given, givenText, type Origin, originText } from './origin.ts'

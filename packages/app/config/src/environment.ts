@@ -1,5 +1,5 @@
 /** Reads settings from the environment. A variable is named after its key: BASE_KV_RPC_BIND sets rpc.bind. */
-import { nearest } from '@base-kv/base/internal'
+import { nearest } from '@base-kv/base'
 import { splitList } from './coerce.ts'
 import { balancersFromText } from './given-balancers.ts'
 import { configError, type Given, type Origin } from './origin.ts'

@@ -3,7 +3,7 @@
  * once third-party packages are loaded.
  */
 import { type Document, isMap, isScalar, isSeq, type Node, parseDocument, type Scalar } from 'yaml'
-import { coerceQuantity, isZonesRule } from '@base-kv/base/internal'
+import { coerceQuantity, isZonesRule } from '@base-kv/base'
 import { expandYaml } from './expand-yaml.ts'
 import type { Origin } from './origin.ts'
 import type { GivenBalancer } from './setting-spec.ts'

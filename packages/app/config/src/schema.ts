@@ -2,11 +2,11 @@
  * The node configuration schema: types, ranges and defaults. It validates the file, environment and flags, and
  * generates docs/configuration.md.
  */
-import { limits, DEFAULT_MEMORY_BYTES } from '@base-kv/base/internal'
-import { distDefaults } from '@base-kv/dist-worker/internal'
-import { inboxDefaults } from '@base-kv/inbox-store/internal'
-import { LIVE_FILTERS_MAX } from '@base-kv/live/internal'
-import { defaultTopicLimits } from '@base-kv/topics/internal'
+import { limits, DEFAULT_MEMORY_BYTES } from '@base-kv/base'
+import { distDefaults } from '@base-kv/dist-worker'
+import { inboxDefaults } from '@base-kv/inbox-store'
+import { LIVE_FILTERS_MAX } from '@base-kv/live'
+import { defaultTopicLimits } from '@base-kv/topics'
 import type { SettingSpec, SettingType } from './setting-spec.ts'
 import { serviceSettings } from './service-settings.ts'
 

@@ -3,7 +3,7 @@
  * Every value is validated, even one that another source overrides.
  */
 import { dirname, resolve } from 'node:path'
-import { nearest } from '@base-kv/base/internal'
+import { nearest } from '@base-kv/base'
 import { checkValue } from './check-value.ts'
 import { readConfigFile } from './config-file.ts'
 import { environmentName, readEnvironment } from './environment.ts'

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto'
 import { expect, test } from '@jest/globals'
-import type { Log } from '@base-kv/base/internal'
+import type { Log } from '@base-kv/base'
 import { authority } from '../../../foundation/rpc/test/certificates.ts'
 import { watchCertificate } from '../src/process/certificate-watch.ts'
 

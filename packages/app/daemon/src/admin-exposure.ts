@@ -1,7 +1,7 @@
 /** Whom the admin port serves, as it follows from the node's settings. */
 import { hostname } from 'node:os'
-import type { KeyRoutesOptions } from '@base-kv/http/internal'
-import { isWildcard, parseAddress } from '@base-kv/rpc/internal'
+import type { KeyRoutesOptions } from '@base-kv/http'
+import { isWildcard, parseAddress } from '@base-kv/rpc'
 import type { NodeConfig } from './config/index.ts'
 
 /**

@@ -1,5 +1,5 @@
 /** Arms a kill point (base/src/kill-point.ts) for crash tests. */
-import { armKillPoint, type Log } from '@base-kv/base/internal'
+import { armKillPoint, type Log } from '@base-kv/base'
 
 /**
  * @param requested the value of BASE_KV_KILL_POINT at start-up

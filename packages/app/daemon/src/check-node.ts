@@ -1,8 +1,8 @@
 /** The start-up checks that need no port and change nothing on disk, for `base-kv node check`. */
 import { accessSync, constants, existsSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { KvError, silentLog } from '@base-kv/base/internal'
-import { type GivenBalancer, realClock, realTimers, schema, type SettingSpec } from '@base-kv/config/internal'
+import { KvError, silentLog } from '@base-kv/base'
+import { type GivenBalancer, realClock, realTimers, schema, type SettingSpec } from '@base-kv/config'
 import { chooseBalancers } from './balancing/choose-balancers.ts'
 import type { NodeConfig } from './config/index.ts'
 import { expiryProblems } from './membership/own-problems.ts'

@@ -2,9 +2,9 @@
  * The wall clock that a majority of the nodes support. It is this node's own, unless most clocks are earlier or most are
  * later, so one wrong clock changes nothing that depends on the time of day.
  */
-import type { Clock, Timers } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
-import type { PeerStatuses } from '@base-kv/store/internal'
+import type { Clock, Timers } from '@base-kv/base'
+import type { v1 } from '@base-kv/protocol'
+import type { PeerStatuses } from '@base-kv/store'
 
 const EXPIRY_CHECK_MS = 60_000
 /** The last sample of an unreachable node still decides between two others for this long. */

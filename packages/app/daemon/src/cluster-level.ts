@@ -2,11 +2,11 @@
  * Decides which feature level this node's stores enable. A level spreads by itself only within a service. Across services
  * it needs an operator's request, because a node can join with a service that reached its level outside this cluster.
  */
-import { KvError, type Log, type RangeId, sleep, type StoreId, type Timers } from '@base-kv/base/internal'
-import type { NodeIdentity } from '@base-kv/identity/internal'
-import { commonLevel, FIRST_LEVEL, highestLevel, levelOf } from '@base-kv/landscape/internal'
-import type { DescribedStore, Overlay } from '@base-kv/overlay/internal'
-import type { Store } from '@base-kv/store/internal'
+import { KvError, type Log, type RangeId, sleep, type StoreId, type Timers } from '@base-kv/base'
+import type { NodeIdentity } from '@base-kv/identity'
+import { commonLevel, FIRST_LEVEL, highestLevel, levelOf } from '@base-kv/landscape'
+import type { DescribedStore, Overlay } from '@base-kv/overlay'
+import type { Store } from '@base-kv/store'
 import { requestedLevel, upgradeRegister } from './membership/gossip-records.ts'
 import type { Roster } from './membership/roster.ts'
 

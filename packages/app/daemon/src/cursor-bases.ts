@@ -1,10 +1,10 @@
 /** Keeps the watch cursors that short event IDs refer to, in the memory of a few nodes. They are not replicated state. */
 import { createHash } from 'node:crypto'
-import { type HostId, KvError, limits, type StoreId, type Timers, toKvError, withTimeout } from '@base-kv/base/internal'
-import type { CursorBases } from '@base-kv/http/internal'
-import { KV_STORE, KvQuery } from '@base-kv/kv-store/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { Gateway } from '@base-kv/server/internal'
+import { type HostId, KvError, limits, type StoreId, type Timers, toKvError, withTimeout } from '@base-kv/base'
+import type { CursorBases } from '@base-kv/http'
+import { KV_STORE, KvQuery } from '@base-kv/kv-store'
+import { v1 } from '@base-kv/protocol'
+import type { Gateway } from '@base-kv/server'
 
 const COPIES = 3
 const HASH_BYTES = 16

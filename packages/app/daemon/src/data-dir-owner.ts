@@ -3,8 +3,8 @@
  * wrong addresses. That loses no data, but is always a mistake.
  */
 import { dirname } from 'node:path'
-import { KvError } from '@base-kv/base/internal'
-import type { DurableFile } from '@base-kv/overlay/internal'
+import { KvError } from '@base-kv/base'
+import type { DurableFile } from '@base-kv/overlay'
 
 /** Name within the data directory. */
 export const OWNER_FILE = 'node-name'

@@ -1,13 +1,14 @@
-/** The released API of this package. The list does not grow. */
-export { type ChosenBalancers, type NodeDeps, type TlsPaths } from './internal.ts'
-// prettier-ignore
-export {
-  allowedText, configError, defaultText, environmentName, environmentNames, fileFault, type GivenBalancer,
-  type LoadOptions, loadSettings, openLog, processLimits, realClock, realRandom, realTimers, schema, serviceSections,
-  type Settings, type SettingSpec, type SettingType, VERSION, watchCertificate,
-} from '@base-kv/config/internal'
-// prettier-ignore
-export {
-  checkNode, chooseBalancers, effectiveSettings, type Knob, type KnobType, loadNodeConfig, type NodeConfig,
-  type NodeDoors, type NodeIoDeps, restoreNode, type RunningNode, runNode, startNode, watchFiles,
-} from './released.ts'
+/** app/daemon: one node as a process. Start with node.ts. */
+export { checkNode, effectiveSettings } from './check-node.ts'
+export { chooseBalancers, type ChosenBalancers } from './balancing/choose-balancers.ts'
+export * from './config/index.ts'
+export { exportBackup } from './backup/export-backup.ts'
+export { salvageKeys } from './backup/salvage-keys.ts'
+export { withLostStores } from './membership/lost-directories.ts'
+export type { NodeIoDeps } from './node-io.ts'
+export { type RunningNode, startNode } from './node.ts'
+export * from './run-node.ts'
+export { readNodeList } from './restore/node-list.ts'
+export { restoreMachine, restoreNode } from './restore/restore-machine.ts'
+export { refuseUnfinishedRestore } from './restore/target-directory.ts'
+export type { NodeDeps } from './start/context.ts'

@@ -1,5 +1,5 @@
 /** The clients with which the node executes HTTP requests for keys. */
-import { KvError, limits } from '@base-kv/base/internal'
+import { KvError, limits } from '@base-kv/base'
 import {
   type ClientDeps,
   type CurrentClient,
@@ -7,9 +7,9 @@ import {
   type KeyWriter,
   openClient,
 } from '@base-kv/client/internal'
-import type { KeyTraffic } from '@base-kv/http/internal'
-import { KV_STORE } from '@base-kv/kv-store/internal'
-import type { ChannelOptions, RpcChannel, WriteId } from '@base-kv/rpc/internal'
+import type { KeyTraffic } from '@base-kv/http'
+import { KV_STORE } from '@base-kv/kv-store'
+import type { ChannelOptions, RpcChannel, WriteId } from '@base-kv/rpc'
 
 /** The range's leader applies the configured limit for values. */
 const valueBytesMax = limits.valueBytesCeiling

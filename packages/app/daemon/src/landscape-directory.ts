@@ -2,16 +2,16 @@
  * Finds the leaders of ranges without a local replica in the gossiped landscape. The routes are rebuilt on demand and
  * rate-limited, because in a large cluster some range is always changing.
  */
-import { type Clock, type RangeId, type StoreId, WorkThrottle } from '@base-kv/base/internal'
+import { type Clock, type RangeId, type StoreId, WorkThrottle } from '@base-kv/base'
 import {
   effectiveRoute,
   pieceOf,
   type Pieces,
   type RangeDescriptor,
   type RouteEntry,
-} from '@base-kv/landscape/internal'
-import type { LandscapeView } from '@base-kv/overlay/internal'
-import type { Directory } from '@base-kv/server/internal'
+} from '@base-kv/landscape'
+import type { LandscapeView } from '@base-kv/overlay'
+import type { Directory } from '@base-kv/server'
 import { landscapesOf } from './landscapes.ts'
 
 const REBUILD_PAUSE_MIN_MS = 50

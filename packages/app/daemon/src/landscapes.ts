@@ -1,7 +1,7 @@
 /** Converts the gossiped cluster view to the landscapes that balancers and the admin API use. */
-import { type Landscape, landscapeOf, type StoreDescriptor } from '@base-kv/landscape/internal'
-import type { LandscapeView } from '@base-kv/overlay/internal'
-import { storeFromWire } from '@base-kv/server/internal'
+import { type Landscape, landscapeOf, type StoreDescriptor } from '@base-kv/landscape'
+import type { LandscapeView } from '@base-kv/overlay'
+import { storeFromWire } from '@base-kv/server'
 
 /** Gossip replaces the view object on every change, and one view may be requested thousands of times. */
 const known = new WeakMap<LandscapeView, ReadonlyMap<string, Landscape>>()

@@ -3,7 +3,7 @@
  * one. Time that the main thread spends working does not count: that is load, and would follow the leaders elsewhere. The same
  * holds for time in which the node has used up its CPU limit, unless the other nodes have clearly more.
  */
-import type { Clock, Timers } from '@base-kv/base/internal'
+import type { Clock, Timers } from '@base-kv/base'
 
 /** The delay is the upper quartile of this many samples, so one long pause does not raise it. */
 const SAMPLES = 24

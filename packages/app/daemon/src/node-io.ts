@@ -1,11 +1,11 @@
 /** A node's disk and network dependencies. The simulator runs whole nodes by replacing them. */
 import { mkdir } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { clientLimits, processLimits } from '@base-kv/config/internal'
-import { startAdminServer } from '@base-kv/http/internal'
-import { type DatagramsOpener, type DurableFile, openDatagrams } from '@base-kv/overlay/internal'
-import { type ChannelOpener, openChannel, startRpcServer } from '@base-kv/rpc/internal'
-import { durableFile, openStorage, poolReads, type ReadQueueStatus } from '@base-kv/storage/internal'
+import { clientLimits, processLimits } from '@base-kv/config'
+import { startAdminServer } from '@base-kv/http'
+import { type DatagramsOpener, type DurableFile, openDatagrams } from '@base-kv/overlay'
+import { type ChannelOpener, openChannel, startRpcServer } from '@base-kv/rpc'
+import { durableFile, openStorage, poolReads, type ReadQueueStatus } from '@base-kv/storage'
 
 export interface NodeIoDeps {
   readonly openStorage: typeof openStorage

@@ -3,11 +3,11 @@
  * also if a later phase fails.
  */
 import { join } from 'node:path'
-import type { HostId } from '@base-kv/base/internal'
-import { realTimers, VERSION } from '@base-kv/config/internal'
-import type { RpcServer } from '@base-kv/rpc/internal'
-import type { Gateway } from '@base-kv/server/internal'
-import type { Store } from '@base-kv/store/internal'
+import type { HostId } from '@base-kv/base'
+import { realTimers, VERSION } from '@base-kv/config'
+import type { RpcServer } from '@base-kv/rpc'
+import type { Gateway } from '@base-kv/server'
+import type { Store } from '@base-kv/store'
 import type { Balancing } from './balancing/balancing.ts'
 import type { NodeConfig } from './config/index.ts'
 import { checkOwner, OWNER_FILE } from './data-dir-owner.ts'

@@ -1,7 +1,7 @@
 /** Runs one node as the process, and handles signals and exit codes. */
-import { toKvError, errorCodes, type Log, systemRemedy } from '@base-kv/base/internal'
-import { openLog } from '@base-kv/config/internal'
-import { loadLevelDb } from '@base-kv/storage/internal'
+import { toKvError, errorCodes, type Log, systemRemedy } from '@base-kv/base'
+import { openLog } from '@base-kv/config'
+import { loadLevelDb } from '@base-kv/storage'
 import type { NodeConfig } from './config/index.ts'
 import { armTestKillPoint } from './arm-for-test.ts'
 import { abandonStores } from './membership/eviction.ts'

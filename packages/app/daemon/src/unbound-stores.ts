@@ -1,4 +1,4 @@
-import type { Storage } from '@base-kv/storage/internal'
+import type { Storage } from '@base-kv/storage'
 
 /**
  * Returns stores that belong to no cluster to the first feature level. A bootstrap that did not finish leaves such a store

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os'
 import { expect, test } from '@jest/globals'
 import { keyCallers, ownHostNames } from '../src/admin-exposure.ts'
-import { loadNodeConfig } from '../src/internal.ts'
+import { loadNodeConfig } from '../src/index.ts'
 
 test.each<[string, string, boolean, boolean | null, string]>([
   ['127.0.0.1', '127.0.0.1', false, null, 'local'],

@@ -1,7 +1,7 @@
 /** Balancer overrides through the admin API: refusals, concurrent operators, and nodes that crash or hang. */
 import { expect } from '@jest/globals'
 import { type AdminRequest, type ClusterNode, type NodeCluster, sleep, startNodes, test } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 const RULES = '/store/balancer/rules'
 const REPLICAS = 'org.apache.bifromq.kv.store.balance.ReplicaCntBalancerFactory'

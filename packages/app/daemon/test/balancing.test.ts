@@ -1,8 +1,8 @@
 /** The balancers of complete nodes place leaders and replicas, and split ranges, without an operator. */
 import { expect } from '@jest/globals'
-import type { RangeView } from '@base-kv/health/internal'
+import type { RangeView } from '@base-kv/health'
 import { type NodeCluster, sleep, startNodes, test, withBalancers } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 const RANGES = 12
 const LEADERS = 'org.apache.bifromq.kv.store.balance.RangeLeaderBalancerFactory'

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type Configured, effectiveRules } from '@base-kv/runtime/internal'
-import { chooseBalancers, type ChosenBalancers, loadNodeConfig } from '../src/internal.ts'
+import { chooseBalancers, type ChosenBalancers, loadNodeConfig } from '../src/index.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'base-kv-balancers-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))

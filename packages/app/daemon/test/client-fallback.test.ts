@@ -1,6 +1,6 @@
 import { expect } from '@jest/globals'
 import { noBalancers, sleep, startNodes, test } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 test('a client leaves a node that is cut off, although its report hides the leader', async () => {
   const c = await startNodes(3, { settings: noBalancers })

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, test } from '@jest/globals'
-import { environmentName } from '@base-kv/config/internal'
+import { environmentName } from '@base-kv/config'
 import { effectiveSettings } from '../src/check-node.ts'
 import { loadNodeConfig } from '../src/config/index.ts'
 

@@ -2,8 +2,8 @@ import { describe, expect, test, afterAll } from '@jest/globals'
 import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { KvError } from '@base-kv/base/internal'
-import { defaultText, environmentName, schema } from '@base-kv/config/internal'
+import { KvError } from '@base-kv/base'
+import { defaultText, environmentName, schema } from '@base-kv/config'
 import { loadNodeConfig } from '../src/config/index.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'base-kv-config-'))

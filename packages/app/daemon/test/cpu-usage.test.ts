@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { VirtualTime } from '@base-kv/test-kit/internal'
+import { VirtualTime } from '@base-kv/test-kit'
 import { cpuLimitCores } from '../src/cpu/cpu-limit.ts'
 import { CpuUsage, silenceFactor } from '../src/cpu/cpu-usage.ts'
 

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
-import { hostId, KvError, storeId } from '@base-kv/base/internal'
-import { realTimers } from '@base-kv/config/internal'
-import type { Gateway } from '@base-kv/server/internal'
+import { hostId, KvError, storeId } from '@base-kv/base'
+import { realTimers } from '@base-kv/config'
+import type { Gateway } from '@base-kv/server'
 import { ClusterCursorBases, serveCursorBases } from '../src/cursor-bases.ts'
 
 type Query = Parameters<Gateway['addStoreQuery']>[2]

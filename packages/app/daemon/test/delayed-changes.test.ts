@@ -12,7 +12,7 @@ import {
   startNodes,
   test,
 } from '@base-kv/sim/nodes'
-import { poll } from '@base-kv/test-kit/internal'
+import { poll } from '@base-kv/test-kit'
 
 const atOnce = <T>(what: string, probe: () => T | undefined) => poll(what, probe, { pauseMs: 1 })
 

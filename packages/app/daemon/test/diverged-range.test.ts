@@ -1,7 +1,7 @@
 /** What the balancers and a decommission do with a range whose replicas have diverged. */
 import { expect } from '@jest/globals'
 import { type ClusterNode, lead, sleep, startNodes, test } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 /** Three voters, of which n1 leads, and a spare node. The check has found an extra key on each damaged node. */
 async function startDiverged(...damaged: string[]) {

@@ -1,7 +1,7 @@
 /** Nodes crash and stop under load: writes continue, none is lost or applied twice, and restarted nodes catch up. */
 import { expect } from '@jest/globals'
 import { ClientLoad, converged, sleep, startNodes, test, text } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 const ELECTION_TIMEOUT_MS = 500
 

@@ -2,7 +2,7 @@ import { afterAll, expect, test } from '@jest/globals'
 import { closeSync, ftruncateSync, mkdtempSync, openSync, readFileSync, rmSync, writeSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fuzz } from '@base-kv/test-kit/internal'
+import { fuzz } from '@base-kv/test-kit'
 import { loadNodeConfig } from '../src/config/index.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'base-kv-config-'))

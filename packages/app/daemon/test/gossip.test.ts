@@ -1,8 +1,8 @@
 /** The members of a cluster and their stores, as each node sees them. */
 import { expect } from '@jest/globals'
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 import { type ClusterNode, getAt, noBalancers, startNodes, test } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 async function ask(node: ClusterNode, method: string) {
   const channel = node.cluster.channel(node)

@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals'
-import { silentLog } from '@base-kv/base/internal'
-import { realClock, realTimers } from '@base-kv/config/internal'
-import { Backlogs } from '@base-kv/inbox-store/internal'
-import { KvRuntime } from '@base-kv/kv-store/internal'
-import type { RangeWriter } from '@base-kv/range/internal'
-import { loadNodeConfig } from '../src/internal.ts'
+import { silentLog } from '@base-kv/base'
+import { realClock, realTimers } from '@base-kv/config'
+import { Backlogs } from '@base-kv/inbox-store'
+import { KvRuntime } from '@base-kv/kv-store'
+import type { RangeWriter } from '@base-kv/range'
+import { loadNodeConfig } from '../src/index.ts'
 import { hostedServices } from '../src/hosted-services.ts'
 
 test.each(Object.entries(hostedServices))(

@@ -1,7 +1,7 @@
 /** Idempotency keys on complete nodes. */
 import { expect } from '@jest/globals'
-import { isRetryableIfIdempotent, limits, retry } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { isRetryableIfIdempotent, limits, retry } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import {
   bytes,
   type ClusterNode,
@@ -13,7 +13,7 @@ import {
   startNodes,
   test,
 } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 const [a, z] = [bytes('a'), bytes('z')]
 const increment = v1.IncrementRequest.encode({ key: a }).finish()

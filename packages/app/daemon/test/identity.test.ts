@@ -1,8 +1,8 @@
 /** A cluster that has grown from one seed, and whose disks are then lost or copied. */
 import { expect } from '@jest/globals'
-import type { ClusterHealth } from '@base-kv/health/internal'
+import type { ClusterHealth } from '@base-kv/health'
 import { type ClusterNode, NodeCluster, sleep, test, text } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 const REPLICATED = /^healthy: 3 of 3 .* any one node may fail/
 

@@ -1,7 +1,7 @@
 /** A node that cannot join names the cause. */
 import { expect } from '@jest/globals'
 import { NodeCluster, sleep, test } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 const problemsOf = async ({ admin }) => (await admin.request('/cluster/health')).json.problems
 const names = (node, pattern) =>

@@ -1,7 +1,7 @@
 /** Copies of large ranges on complete nodes. The sizes, the rate and the time limits are scaled down together. */
 import { expect, jest } from '@jest/globals'
-import { limits } from '@base-kv/base/internal'
-import type { ClusterHealth } from '@base-kv/health/internal'
+import { limits } from '@base-kv/base'
+import type { ClusterHealth } from '@base-kv/health'
 import {
   changeReplicas,
   type ClusterNode,

@@ -1,8 +1,8 @@
 /** Health, readiness and the safety checks when running nodes cannot reach each other. */
 import { expect } from '@jest/globals'
-import type { ClusterHealth } from '@base-kv/health/internal'
+import type { ClusterHealth } from '@base-kv/health'
 import { type ClusterNode, sleep, startNodes, test } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 const health = async ({ admin }: ClusterNode) => (await admin.request<ClusterHealth>('/cluster/health')).json
 const status = async ({ admin }: ClusterNode, path: string) => (await admin.request(path)).status

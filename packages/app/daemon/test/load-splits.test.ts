@@ -2,7 +2,7 @@
 import { expect } from '@jest/globals'
 import type { KvClient } from '@base-kv/client/internal'
 import { type NodeCluster, sleep, startNodes, test, withBalancers } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 const KEYS = 200
 const TICK_MS = 250

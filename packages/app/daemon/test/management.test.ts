@@ -1,9 +1,9 @@
 /** The management RPCs of complete nodes: each refusal has its code and reason, and changes nothing. */
 import { expect } from '@jest/globals'
-import { toKvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import { bytes as key, type ClusterNode, converged, noBalancers, startNodes, test, text } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 type Range = v1.RangeDescriptor.$Properties
 type Answer = Pick<v1.ManagementReply, 'code' | 'message' | 'hint'> & { readonly range?: Range | null }

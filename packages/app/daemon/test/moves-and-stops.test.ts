@@ -1,7 +1,7 @@
 /** `can-stop`, drain and decommission while a replica is being copied to the node. */
 import { expect } from '@jest/globals'
 import { changeReplicas, lead, noBalancers, NodeCluster, sleep, test } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 /** n1, n2 and n3 vote, and n1 leads. The replica of n3 is moving to n4, which shares its machine with n2. */
 async function startMove() {

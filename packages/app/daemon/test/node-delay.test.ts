@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { VirtualTime } from '@base-kv/test-kit/internal'
+import { VirtualTime } from '@base-kv/test-kit'
 import { NodeDelay, type NodeDelayDeps } from '../src/node-delay.ts'
 
 /** @param firesAt when a timer that is due at a given time really fires */

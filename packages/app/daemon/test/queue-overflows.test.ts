@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { silentLog } from '@base-kv/base/internal'
+import { silentLog } from '@base-kv/base'
 import { QueueOverflows } from '../src/metrics/queue-overflows.ts'
 
 test('a node names a client as its broker does, without terminal controls', () => {

@@ -1,7 +1,7 @@
 /** A request that a frozen or partitioned leader holds goes to the new leader, if a retry is safe. */
 import { expect } from '@jest/globals'
 import { type CurrentClient, openClient } from '@base-kv/client/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 import {
   bytes,
   type ClusterNode,

@@ -1,6 +1,6 @@
 import { describe, expect } from '@jest/globals'
 import { lead, mergeAt, NodeCluster, noBalancers, sleep, splitAt, startNodes, test } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 const elections = (c: NodeCluster) => c.nodes.reduce((sum, { store }) => sum + store.counters.electionsWon, 0)
 

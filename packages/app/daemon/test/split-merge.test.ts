@@ -14,7 +14,7 @@ import {
   text,
   withBalancers,
 } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 const settings = withBalancers({ 'replica-count': {}, 'range-leader': {} })
 

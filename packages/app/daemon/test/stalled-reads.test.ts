@@ -1,7 +1,7 @@
 /** Complete nodes on disks that are saturated with reads, and on a disk with one read that hangs. */
 import { expect } from '@jest/globals'
 import { noBalancers, type NodeCluster, sleep, startNodes, test } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 const times = <T>(count: number, make: (at: number) => T): T[] => Array.from({ length: count }, (_, at) => make(at))
 const keys = times(1_000, (at) => `key/${1_000 + at}`)

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { CALL_LOAD } from '@base-kv/landscape/internal'
+import { CALL_LOAD } from '@base-kv/landscape'
 import { ReceivedCalls } from '../src/balancing/received-calls.ts'
 import { StoreRates } from '../src/balancing/store-rates.ts'
 

@@ -1,9 +1,9 @@
 /** Watches, mirrors, observers, lock waits and leases recover from a fault, or fail visibly. */
 import { afterEach, expect, jest } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { type CurrentClient, decodeText, mirror, openClient, type WatchStatus } from '@base-kv/client/internal'
 import { noBalancers, type NodeCluster, sleep, splitAt, startNodes, test } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 afterEach(() => void jest.restoreAllMocks())
 

@@ -1,7 +1,7 @@
 /** A leader that commits nothing gives way only where that can help, and the health report follows the writes. */
 import { expect } from '@jest/globals'
-import type { ClusterHealth } from '@base-kv/health/internal'
-import { defaultCompactionOptions } from '@base-kv/range/internal'
+import type { ClusterHealth } from '@base-kv/health'
+import { defaultCompactionOptions } from '@base-kv/range'
 import {
   changeReplicas,
   type ClusterNode,
@@ -14,7 +14,7 @@ import {
   startNodes,
   test,
 } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 const healthAt = async ({ admin }: ClusterNode) => (await admin.request<ClusterHealth>('/cluster/health')).json
 

@@ -1,8 +1,8 @@
 /** Throttled tasks resume soon after the process was suspended in the middle of one of their runs. */
 import { performance } from 'node:perf_hooks'
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
-import { silentLog } from '@base-kv/base/internal'
-import { realClock } from '@base-kv/config/internal'
+import { silentLog } from '@base-kv/base'
+import { realClock } from '@base-kv/config'
 import { Balancing } from '../src/balancing/balancing.ts'
 import { LandscapeDirectory } from '../src/landscape-directory.ts'
 

@@ -1,7 +1,7 @@
 /** Empty nodes beside clusters that they must not replace or mix, as during a restore. */
 import { expect } from '@jest/globals'
 import { type ClusterNode, NodeCluster, sleep, test, text } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 const SERVICES = ['kv.store', 'inbox.store']
 

@@ -1,8 +1,8 @@
 /** The node that founded a cluster loses its disk, and starts again with the same settings. */
 import { describe, expect } from '@jest/globals'
-import type { ClusterHealth } from '@base-kv/health/internal'
+import type { ClusterHealth } from '@base-kv/health'
 import { type ClusterNode, NodeCluster, sleep, test, text } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 const DEFAULTS = { 'bootstrap.expect': undefined, 'cluster.seeds': undefined }
 

@@ -1,7 +1,7 @@
 /** What the tests of a wrong wall clock share. */
 import { expect } from '@jest/globals'
-import { KV_STORE, KvQuery } from '@base-kv/kv-store/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { KV_STORE, KvQuery } from '@base-kv/kv-store'
+import { v1 } from '@base-kv/protocol'
 import { lead, type NodeCluster, noBalancers, sleep, splitAt, startNodes } from '@base-kv/sim/nodes'
 
 export type Node = NodeCluster['nodes'][number]

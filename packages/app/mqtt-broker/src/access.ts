@@ -5,10 +5,10 @@
  * to a client. The second check covers denied topics, and the queue of a session that another user, or wider permissions, filled.
  */
 import { setImmediate } from 'node:timers/promises'
-import type { TokenVerifier } from '@base-kv/access/internal'
-import { KvError } from '@base-kv/base/internal'
-import { Reason, reasonError, type Rights } from '@base-kv/mqtt-engine/internal'
-import type { CertificateNames } from '@base-kv/rpc/internal'
+import type { TokenVerifier } from '@base-kv/access'
+import { KvError } from '@base-kv/base'
+import { Reason, reasonError, type Rights } from '@base-kv/mqtt-engine'
+import type { CertificateNames } from '@base-kv/rpc'
 import type { CaState } from './client-cas.ts'
 import { DECOY_HASH } from './password-hash.ts'
 import { PasswordChecks } from './password-checks.ts'

@@ -1,7 +1,7 @@
 /** The broker's HTTP endpoints: liveness, readiness and metrics. They are read-only and need no credentials. */
 import { createServer, type IncomingMessage, type Server } from 'node:http'
 import { hostname } from 'node:os'
-import { isForeignHost } from '@base-kv/access/internal'
+import { isForeignHost } from '@base-kv/access'
 
 const CONNECTIONS_MAX = 64
 const IDLE_MS = 10_000

@@ -2,12 +2,12 @@
 import type { Server, Socket } from 'node:net'
 import { dirname } from 'node:path'
 import type { Duplex } from 'node:stream'
-import { TokenVerifier } from '@base-kv/access/internal'
-import type { Log } from '@base-kv/base/internal'
-import { type BrokerState, openBrokerState } from '@base-kv/broker-state/internal'
-import { type FollowedFiles, processLimits, realClock, realTimers } from '@base-kv/config/internal'
+import { TokenVerifier } from '@base-kv/access'
+import type { Log } from '@base-kv/base'
+import { type BrokerState, openBrokerState } from '@base-kv/broker-state'
+import { type FollowedFiles, processLimits, realClock, realTimers } from '@base-kv/config'
 import { answerQuestions, ClusterEmitter } from '@base-kv/mqemitter/internal'
-import { IN_FLIGHT_DEFAULT, Reason, reasonError } from '@base-kv/mqtt-engine/internal'
+import { IN_FLIGHT_DEFAULT, Reason, reasonError } from '@base-kv/mqtt-engine'
 import {
   type ClientLog,
   clientLog,
@@ -15,7 +15,7 @@ import {
   parseCertificates,
   type TlsOptions,
   transportOf,
-} from '@base-kv/rpc/internal'
+} from '@base-kv/rpc'
 import { Access } from './access.ts'
 import { createAdminServer } from './admin-server.ts'
 import { Admission } from './admission.ts'

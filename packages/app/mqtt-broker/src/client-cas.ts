@@ -2,7 +2,7 @@
 import type { X509Certificate } from 'node:crypto'
 import type { Socket } from 'node:net'
 import { TLSSocket } from 'node:tls'
-import { issuerIn, parseCertificates } from '@base-kv/rpc/internal'
+import { issuerIn, parseCertificates } from '@base-kv/rpc'
 
 /**
  * `unknown`: some CA was removed, and the certificate comes from an intermediate CA that the client sent. Node.js discards

@@ -1,8 +1,8 @@
 /** Whether the cluster can serve a broker. A linearizable read succeeds only while its range has a leader with a quorum. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { isRetryableIfIdempotent, KvError, type Log, retry, toKvError } from '@base-kv/base/internal'
-import type { BrokerState } from '@base-kv/broker-state/internal'
-import { throttledWarn } from '@base-kv/rpc/internal'
+import { isRetryableIfIdempotent, KvError, type Log, retry, toKvError } from '@base-kv/base'
+import type { BrokerState } from '@base-kv/broker-state'
+import { throttledWarn } from '@base-kv/rpc'
 
 const PROBE_MS = 2_000
 const RETRY_MS = 500

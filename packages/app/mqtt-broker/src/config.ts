@@ -1,6 +1,6 @@
 /** A broker's configuration from its file, the environment and flags. */
 import { hostname } from 'node:os'
-import { ADMIN_PORT_OFFSET } from '@base-kv/base/internal'
+import { ADMIN_PORT_OFFSET } from '@base-kv/base'
 import {
   configError,
   environmentNames,
@@ -10,8 +10,8 @@ import {
   schema as nodeSchema,
   type Settings,
   type SettingSpec,
-} from '@base-kv/config/internal'
-import { isLoopback, parseAddress } from '@base-kv/rpc/internal'
+} from '@base-kv/config'
+import { isLoopback, parseAddress } from '@base-kv/rpc'
 import { brokerSchema, PAGE } from './schema.ts'
 
 const PROTOCOLS = ['tcp', 'tls', 'ws', 'wss'] as const

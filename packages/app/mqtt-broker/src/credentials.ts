@@ -2,8 +2,8 @@
 import { readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import { checkKeyFiles, parseToken } from '@base-kv/access/internal'
-import { KvError, type Log, toKvError } from '@base-kv/base/internal'
+import { checkKeyFiles, parseToken } from '@base-kv/access'
+import { KvError, type Log, toKvError } from '@base-kv/base'
 import {
   type FollowedFiles,
   followFiles,
@@ -11,7 +11,7 @@ import {
   realClock,
   realTimers,
   watchCertificate,
-} from '@base-kv/config/internal'
+} from '@base-kv/config'
 import {
   chainOf,
   type ClientTlsOptions,
@@ -19,7 +19,7 @@ import {
   readTlsSection,
   type TlsOptions,
   type TokenFunction,
-} from '@base-kv/rpc/internal'
+} from '@base-kv/rpc'
 import type { BrokerConfig, ListenerTlsPaths } from './config.ts'
 import { parseUsers, usersWarnings } from './users-file.ts'
 import type { Users } from './users.ts'

@@ -1,8 +1,8 @@
 /** The broker's Prometheus metrics. docs/mqtt-broker.md lists them. Only the label `client` holds text from a client. */
-import { type OverflowedLimit, Reason } from '@base-kv/mqtt-engine/internal'
+import { type OverflowedLimit, Reason } from '@base-kv/mqtt-engine'
 import prometheus from 'prom-client'
 import { DROP_REASONS } from './admission.ts'
-import { safeText } from '@base-kv/rpc/internal'
+import { safeText } from '@base-kv/rpc'
 
 /** Bounds the number of time series for each limit. Further clients share an empty label. */
 const NAMED_CLIENTS_MAX = 1_000

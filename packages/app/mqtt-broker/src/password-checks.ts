@@ -3,7 +3,7 @@
  * reconnects is cheap and a flood of other logins does not delay known clients.
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
-import { CheckQueue } from '@base-kv/access/internal'
+import { CheckQueue } from '@base-kv/access'
 import { verifyPassword } from './password-hash.ts'
 
 /** Half of the thread pool, which also serves DNS and file reads. */

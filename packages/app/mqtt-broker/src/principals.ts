@@ -3,7 +3,7 @@
  * users file. A principal holds the verified name, and the name and a digest of the subscribe rules of each account.
  */
 import { hash } from 'node:crypto'
-import type { Rights } from '@base-kv/mqtt-engine/internal'
+import type { Rights } from '@base-kv/mqtt-engine'
 import { TopicSet } from './topic-set.ts'
 import type { Account, Users } from './users.ts'
 

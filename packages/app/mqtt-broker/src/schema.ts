@@ -2,8 +2,8 @@
  * The broker's settings. It generates the table in docs/mqtt-broker.md. The settings for reaching the cluster are at the top
  * level, which gives them the environment variables of the other commands.
  */
-import { schema as nodeSchema, type SettingSpec } from '@base-kv/config/internal'
-import { IN_FLIGHT_DEFAULT } from '@base-kv/mqtt-engine/internal'
+import { schema as nodeSchema, type SettingSpec } from '@base-kv/config'
+import { IN_FLIGHT_DEFAULT } from '@base-kv/mqtt-engine'
 
 export const PAGE = 'docs/mqtt-broker.md'
 

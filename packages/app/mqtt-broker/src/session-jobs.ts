@@ -1,8 +1,8 @@
 /** What `mqtt session del` does with the session's jobs. */
-import { KvError } from '@base-kv/base/internal'
-import { type BrokerState, membershipOf } from '@base-kv/broker-state/internal'
+import { KvError } from '@base-kv/base'
+import { type BrokerState, membershipOf } from '@base-kv/broker-state'
 import { ClusterEmitter } from '@base-kv/mqemitter/internal'
-import { type Emitter, handOverJobs, SessionLost } from '@base-kv/mqtt-engine/internal'
+import { type Emitter, handOverJobs, SessionLost } from '@base-kv/mqtt-engine'
 
 /** The emitter itself would wait for ever. */
 const EMIT_TIMEOUT_MS = 10_000

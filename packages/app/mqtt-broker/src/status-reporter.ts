@@ -1,6 +1,6 @@
 /** Sends the heartbeats from which the nodes list this broker, and notice when it fails. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { VERSION } from '@base-kv/config/internal'
+import { VERSION } from '@base-kv/config'
 import type { ClusterEmitter } from '@base-kv/mqemitter/internal'
 import type { BrokerConfig } from './config.ts'
 

@@ -1,5 +1,5 @@
 /** The topics that a list of permissions allows one client to use. */
-import { isHidden, matches } from '@base-kv/topics/internal'
+import { isHidden, matches } from '@base-kv/topics'
 
 type Levels = readonly string[]
 

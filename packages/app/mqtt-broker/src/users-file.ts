@@ -1,8 +1,8 @@
 /** The users file. Parsing is strict, because an ignored key could widen access. */
 import { isDeepStrictEqual } from 'node:util'
-import { Identities, isBlank, strictYaml, yamlWarnings } from '@base-kv/access/internal'
-import { KvError } from '@base-kv/base/internal'
-import { checkFilter, passingTopicLimits } from '@base-kv/topics/internal'
+import { Identities, isBlank, strictYaml, yamlWarnings } from '@base-kv/access'
+import { KvError } from '@base-kv/base'
+import { checkFilter, passingTopicLimits } from '@base-kv/topics'
 import { type Document, isMap, isScalar, type Node } from 'yaml'
 import { isPasswordHash } from './password-hash.ts'
 import { PAGE } from './schema.ts'

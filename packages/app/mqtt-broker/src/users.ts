@@ -1,7 +1,7 @@
 /** The users of a broker: which of them a client is, and which client IDs they may use. */
-import type { Identities, VerifiedToken } from '@base-kv/access/internal'
-import { Reason, reasonError } from '@base-kv/mqtt-engine/internal'
-import type { CertificateNames } from '@base-kv/rpc/internal'
+import type { Identities, VerifiedToken } from '@base-kv/access'
+import { Reason, reasonError } from '@base-kv/mqtt-engine'
+import type { CertificateNames } from '@base-kv/rpc'
 
 export interface TopicRules {
   /** Topic filters. */

@@ -2,7 +2,7 @@
 import { type IncomingMessage, type Server, STATUS_CODES } from 'node:http'
 import { isIP, type Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
-import { isLoopback } from '@base-kv/rpc/internal'
+import { isLoopback } from '@base-kv/rpc'
 import { createWebSocketStream, type WebSocket, WebSocketServer } from 'ws'
 import { ignoreWriteErrors } from './server/client-socket.ts'
 

@@ -1,7 +1,7 @@
 /** A subscriber that falls behind costs only itself. bursts.long.test.ts has the real sizes. */
 import { expect } from '@jest/globals'
-import { backlogLimits, QUEUE_MAX_RAISE } from '@base-kv/broker-state/internal'
-import { handOverJobs } from '@base-kv/mqtt-engine/internal'
+import { backlogLimits, QUEUE_MAX_RAISE } from '@base-kv/broker-state'
+import { handOverJobs } from '@base-kv/mqtt-engine'
 import { sleep, test } from '@base-kv/sim/stores'
 import { createMetrics } from '../src/metrics.ts'
 import { countInOrder, sendBurst } from './bursts.ts'

@@ -2,7 +2,7 @@
 import { Duplex } from 'node:stream'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, jest, test } from '@jest/globals'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { ClientSocket } from '../src/server/client-socket.ts'
 import { WriteTurns } from '../src/server/write-turns.ts'
 

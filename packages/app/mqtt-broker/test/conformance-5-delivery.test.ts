@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect } from '@jest/globals'
 import { test } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { exchange, messages, outcome, send, settle } from '../../../services/mqtt-engine/test/exchanges.ts'
 import {
   connect5,

@@ -1,8 +1,8 @@
 /** The numbered statements of MQTT 5 on packets and connections. docs/mqtt.md lists the exceptions. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
-import { MESSAGE_BYTES_MAX, Reason, reasonError } from '@base-kv/mqtt-engine/internal'
+import { KvError } from '@base-kv/base'
+import { MESSAGE_BYTES_MAX, Reason, reasonError } from '@base-kv/mqtt-engine'
 import { test } from '@base-kv/sim/stores'
 import {
   exchange,

@@ -1,7 +1,7 @@
 /** Shared subscriptions outlive their workers. */
 import { expect } from '@jest/globals'
 import { sleep, test } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { send } from '../../../services/mqtt-engine/test/exchanges.ts'
 import { HEARTBEAT_MS, lasting, startCluster, tenant } from './failing-brokers.ts'
 import { type Broker, publish } from './servers.ts'

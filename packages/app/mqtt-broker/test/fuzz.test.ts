@@ -1,10 +1,10 @@
 /** Mutated byte streams for the packet reader and the whole server, and random valid messages through two brokers. */
 import assert from 'node:assert/strict'
 import { expect, test as plainTest } from '@jest/globals'
-import type { Random } from '@base-kv/base/internal'
-import { DRAIN_MS, type ReadProperties } from '@base-kv/mqtt-engine/internal'
+import type { Random } from '@base-kv/base'
+import { DRAIN_MS, type ReadProperties } from '@base-kv/mqtt-engine'
 import { sleep, test } from '@base-kv/sim/stores'
-import { fuzz, fuzzBatches, fuzzRandom, until } from '@base-kv/test-kit/internal'
+import { fuzz, fuzzBatches, fuzzRandom, until } from '@base-kv/test-kit'
 import type * as mqtt from 'mqtt-packet'
 import { field, fixedHeader, raw, uint16 } from '../../../services/mqtt-engine/test/raw-packets.ts'
 import { socketPair } from '../../../services/mqtt-engine/test/socket-pair.ts'

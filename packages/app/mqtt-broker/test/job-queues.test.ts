@@ -1,9 +1,9 @@
 /** Shared subscriptions as job queues: which member gets a message, and when one is dropped. */
 import { expect } from '@jest/globals'
-import { backlogLimits, inboxCalls, InboxCommand } from '@base-kv/broker-state/internal'
+import { backlogLimits, inboxCalls, InboxCommand } from '@base-kv/broker-state'
 import { sleep, test } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
-import { defaultTopicLimits } from '@base-kv/topics/internal'
+import { until } from '@base-kv/test-kit'
+import { defaultTopicLimits } from '@base-kv/topics'
 import type { ServerOptions } from '../src/server/server-types.ts'
 import { sendBurst } from './bursts.ts'
 import {

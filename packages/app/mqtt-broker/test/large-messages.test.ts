@@ -1,10 +1,10 @@
 /** Large messages for many clients on slow links: they share their payload, stay within the memory budget, and all arrive. */
 import { expect } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
-import { inboxCalls } from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { KvError } from '@base-kv/base'
+import { inboxCalls } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
 import { sleep, test } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { type FailingBroker, startCluster, type TestClient } from './failing-brokers.ts'
 import { publish, subscribe } from './servers.ts'
 

@@ -4,7 +4,7 @@
  */
 import { expect } from '@jest/globals'
 import { currentSimulation, sleep, test } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { type FailingBroker, lasting, startCluster, type TestClient } from './failing-brokers.ts'
 import { publish } from './servers.ts'
 

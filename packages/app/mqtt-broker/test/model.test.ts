@@ -3,7 +3,7 @@
  * received exactly what the reference model says. `SIM_SEED` selects other histories.
  */
 import assert from 'node:assert/strict'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { currentSimulation, sleep, test } from '@base-kv/sim/stores'
 import type { TestClient } from '../../../services/mqtt-engine/test/test-client.ts'
 import { BrokerModel, type Message } from './broker-model.ts'

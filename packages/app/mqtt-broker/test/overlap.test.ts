@@ -3,8 +3,8 @@
  * before or after they have applied a call. `SIM_SEED` selects other histories.
  */
 import assert from 'node:assert/strict'
-import { KvError } from '@base-kv/base/internal'
-import { IN_FLIGHT_DEFAULT } from '@base-kv/mqtt-engine/internal'
+import { KvError } from '@base-kv/base'
+import { IN_FLIGHT_DEFAULT } from '@base-kv/mqtt-engine'
 import { sleep, test } from '@base-kv/sim/stores'
 import { startCluster, tenant } from './failing-brokers.ts'
 import { type Delivery, type Message, type Request, SessionModel } from './overlap-model.ts'

@@ -1,10 +1,10 @@
 /** A client learns of a refusal, which costs no other message, and a granted subscription delivers. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect } from '@jest/globals'
-import { MESSAGE_BYTES_MAX } from '@base-kv/mqtt-engine/internal'
+import { MESSAGE_BYTES_MAX } from '@base-kv/mqtt-engine'
 import { test } from '@base-kv/sim/stores'
 import * as mqtt from 'mqtt-packet'
-import { inboxDefaults } from '../../../services/inbox-store/src/internal.ts'
+import { inboxDefaults } from '../../../services/inbox-store/src/index.ts'
 import {
   exchange,
   messages,

@@ -1,7 +1,7 @@
 /** The broker's MQTT server on simulated stores and sockets. */
-import { AssertionError } from '@base-kv/base/internal'
-import { LATEST_LEVEL } from '@base-kv/landscape/internal'
-import { IN_FLIGHT_DEFAULT, Reason, reasonError } from '@base-kv/mqtt-engine/internal'
+import { AssertionError } from '@base-kv/base'
+import { LATEST_LEVEL } from '@base-kv/landscape'
+import { IN_FLIGHT_DEFAULT, Reason, reasonError } from '@base-kv/mqtt-engine'
 import { currentSimulation } from '@base-kv/sim/stores'
 import { startMqttStores, tenant } from '../../../services/mqtt-engine/test/stores.ts'
 import { type BrokerOptions, defaultHooks, type StartServices } from '../../../services/mqtt-engine/test/suites/host.ts'

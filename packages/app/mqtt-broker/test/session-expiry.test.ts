@@ -1,7 +1,7 @@
 /** How long a session lives, also across takeovers and failures. */
 import { expect } from '@jest/globals'
 import { sleep, test } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import {
   type FailingBroker,
   HEARTBEAT_MS,

@@ -1,8 +1,8 @@
 /** The server's subscriptions leave nothing behind, and survive a refusal by the emitter. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, jest } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
-import { DRAIN_MS } from '@base-kv/mqtt-engine/internal'
+import { KvError } from '@base-kv/base'
+import { DRAIN_MS } from '@base-kv/mqtt-engine'
 import { test } from '@base-kv/sim/stores'
 import { send, settle, subscribeAll, unsubscribe } from '../../../services/mqtt-engine/test/exchanges.ts'
 import { tenant } from '../../../services/mqtt-engine/test/stores.ts'

@@ -1,7 +1,7 @@
 /** What waits for a subscriber's window: its backlog, but not QoS 0. */
 import { describe, expect } from '@jest/globals'
 import { currentSimulation, sleep, test } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import {
   abandonConnect,
   type FailingBroker,

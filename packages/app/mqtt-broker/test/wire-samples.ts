@@ -1,6 +1,6 @@
 /** Valid packets of every kind that a client sends, and tools for byte streams. */
 import assert from 'node:assert/strict'
-import type { Random } from '@base-kv/base/internal'
+import type { Random } from '@base-kv/base'
 import * as mqtt from 'mqtt-packet'
 import { fixedHeader } from '../../../services/mqtt-engine/test/raw-packets.ts'
 

@@ -3,11 +3,11 @@ import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads'
-import { formatSize, KvError, limits, pollUntil, silentLog } from '@base-kv/base/internal'
-import { realClock, realTimers } from '@base-kv/config/internal'
-import { loadNodeConfig, type RunningNode, startNode } from '@base-kv/daemon/internal'
-import { LATEST_LEVEL } from '@base-kv/landscape/internal'
-import { loadLevelDbForTemporaryData } from '@base-kv/storage/internal'
+import { formatSize, KvError, limits, pollUntil, silentLog } from '@base-kv/base'
+import { realClock, realTimers } from '@base-kv/config'
+import { loadNodeConfig, type RunningNode, startNode } from '@base-kv/daemon'
+import { LATEST_LEVEL } from '@base-kv/landscape'
+import { loadLevelDbForTemporaryData } from '@base-kv/storage'
 
 const START_ATTEMPTS_MAX = 10
 const READY_POLL = { intervalMs: 10, timeoutMs: 60_000 }

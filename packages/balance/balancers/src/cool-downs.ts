@@ -2,8 +2,8 @@
  * Tracks when each range last changed, so that it is left alone until all nodes have seen the change. The range's leader
  * executes its moves, so the leader's gossiped time is the one that every node uses.
  */
-import type { RangeId, StoreId } from '@base-kv/base/internal'
-import type { RouteEntry } from '@base-kv/landscape/internal'
+import type { RangeId, StoreId } from '@base-kv/base'
+import type { RouteEntry } from '@base-kv/landscape'
 import type { Timestamps, View } from '@base-kv/runtime/internal'
 
 interface Seen {

@@ -1,5 +1,5 @@
 /** Which stores may lead and take replicas, and why the others may not. Problems are judged per node. */
-import { formatSize, type RangeId, type StoreId } from '@base-kv/base/internal'
+import { formatSize, type RangeId, type StoreId } from '@base-kv/base'
 import {
   debtImpairment,
   highestLevel,
@@ -13,7 +13,7 @@ import {
   type StoreDescriptor,
   supportedLevelOf,
   voterImpairment,
-} from '@base-kv/landscape/internal'
+} from '@base-kv/landscape'
 import { durationText, type Finding, freeShareToKeep, freeShareToTake, type View } from '@base-kv/runtime/internal'
 
 /** A member that has been silent for longer may be dead. */

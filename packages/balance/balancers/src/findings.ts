@@ -1,6 +1,6 @@
 /** Collects why a balancer leaves ranges alone, and derives its summary and its next wake-up from that. */
-import type { RangeId, StoreId } from '@base-kv/base/internal'
-import type { RangeDescriptor } from '@base-kv/landscape/internal'
+import type { RangeId, StoreId } from '@base-kv/base'
+import type { RangeDescriptor } from '@base-kv/landscape'
 import { countText, type Finding, type Move, type Outcome, rangeUsage, type View } from '@base-kv/runtime/internal'
 
 const SEVERITY = { ok: 0, waiting: 1, blocked: 2 }

@@ -1,5 +1,5 @@
 /** The rules of the built-in balancers whose values do not apply, and what applies instead. */
-import { formatSize } from '@base-kv/base/internal'
+import { formatSize } from '@base-kv/base'
 import type { RuleView } from '@base-kv/runtime/internal'
 import { copysetModes } from './placement/copysets.ts'
 

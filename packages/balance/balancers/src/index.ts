@@ -1,7 +1,10 @@
-/** The released API of this package. The list does not grow. */
-// prettier-ignore
-export {
-  builtInFactories, defaultRangesPerStore, leaderProblems, type MissingSince, rangeLeader, rangeMerge, rangeMergeRules,
-  rangeSplit, rangeSplitRules, rebalanceProblem, replicaCount, type ReplicaCountDefaults, replicaCountRules,
-  unreachableReplica, unreachableReplicaRules,
-} from './internal.ts'
+/** balance/balancers: the built-in balancers. */
+export * from './catalogue.ts'
+export * from './range-leader.ts'
+export * from './boundaries/range-merge.ts'
+export * from './boundaries/range-split.ts'
+export * from './replicas/replica-count.ts'
+export * from './replicas/unreachable-replica.ts'
+export { leaderProblems, rebalanceProblem } from './eligible.ts'
+export { BoundaryRelief, RELIEF_SHARE_MIN } from './boundaries/boundary-relief.ts'
+export { BUSY } from './load/round-rates.ts'

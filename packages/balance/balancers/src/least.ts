@@ -1,4 +1,4 @@
-import type { StoreId } from '@base-kv/base/internal'
+import type { StoreId } from '@base-kv/base'
 
 /** The item with the smallest key; keys compare element by element. Of equal keys, `compare` decides, or else the order. */
 export function leastOf<T>(

@@ -1,9 +1,9 @@
 /** Default splits and merges are made when their benefit covers their cost, and `why` shows both. */
 import { describe, expect, test } from '@jest/globals'
-import type { RangeId } from '@base-kv/base/internal'
-import { CALL_LOAD, constantHistory, loadStatistics, type SplitHint } from '@base-kv/landscape/internal'
+import type { RangeId } from '@base-kv/base'
+import { CALL_LOAD, constantHistory, loadStatistics, type SplitHint } from '@base-kv/landscape'
 import type { View } from '@base-kv/runtime/internal'
-import { type BalancerHarness, ModelCluster, modelLoad } from '@base-kv/test-kit/internal'
+import { type BalancerHarness, ModelCluster, modelLoad } from '@base-kv/test-kit'
 import { balancer, modelReads } from './default-balancers.ts'
 
 const MIB = 1_048_576

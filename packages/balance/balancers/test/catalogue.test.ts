@@ -1,7 +1,7 @@
 /** The built-in balancers, their names and their defaults. */
 import { describe, expect, test } from '@jest/globals'
 import { type BalancerFactory, FactoryRegistry, initialRules, problemsOf } from '@base-kv/runtime/internal'
-import { builtInFactories } from '../src/internal.ts'
+import { builtInFactories } from '../src/index.ts'
 
 const registry = () => new FactoryRegistry(builtInFactories(2))
 const name = (service: string, last: string) => `org.apache.bifromq.${service}.balance.${last}BalancerFactory`

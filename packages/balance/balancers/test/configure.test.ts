@@ -1,7 +1,7 @@
 /** How a configuration file resolves to a service's balancers. */
 import { describe, expect, test } from '@jest/globals'
 import { configure, FactoryRegistry, type NamedBalancers, pluginFactories } from '@base-kv/runtime/internal'
-import { builtInFactories } from '../src/internal.ts'
+import { builtInFactories } from '../src/index.ts'
 
 const configured = (service: string, named: NamedBalancers | null) =>
   configure(new FactoryRegistry(builtInFactories(2)), service, { named })

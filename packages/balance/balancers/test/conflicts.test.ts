@@ -1,8 +1,8 @@
 /** Balancers with opposite goals: the higher priority wins, and the cluster converges. */
 import { describe, expect, test } from '@jest/globals'
-import type { Command, RouteEntry } from '@base-kv/landscape/internal'
+import type { Command, RouteEntry } from '@base-kv/landscape'
 import { explain, type View } from '@base-kv/runtime/internal'
-import { leaderCounts, ModelCluster, modelStore, spread } from '@base-kv/test-kit/internal'
+import { leaderCounts, ModelCluster, modelStore, spread } from '@base-kv/test-kit'
 import { className, MINUTE_MS, ModelBench } from './model-bench.ts'
 
 const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8]

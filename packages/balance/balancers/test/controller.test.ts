@@ -1,7 +1,7 @@
 /** One store's controller: when it evaluates, which commands it issues, and what it logs. */
 import { describe, expect, test } from '@jest/globals'
-import { AssertionError, limits, rangeId } from '@base-kv/base/internal'
-import type { Command } from '@base-kv/landscape/internal'
+import { AssertionError, limits, rangeId } from '@base-kv/base'
+import type { Command } from '@base-kv/landscape'
 import {
   type BalancerFactory,
   type CommandResult,
@@ -15,8 +15,8 @@ import {
   wholeFrom,
 } from '@base-kv/runtime/internal'
 import { DecisionLog } from '../../runtime/src/decision-log.ts'
-import { ModelCluster, modelStore, seededRandom, VirtualTime } from '@base-kv/test-kit/internal'
-import { builtInFactories } from '../src/internal.ts'
+import { ModelCluster, modelStore, seededRandom, VirtualTime } from '@base-kv/test-kit'
+import { builtInFactories } from '../src/index.ts'
 
 /** Longer than the delay before an evaluation. */
 const SOON_MS = 600

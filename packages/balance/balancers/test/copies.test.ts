@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
-import type { Command } from '@base-kv/landscape/internal'
+import type { Command } from '@base-kv/landscape'
 import { explain, type View } from '@base-kv/runtime/internal'
-import { ModelCluster, modelStore, voterCounts } from '@base-kv/test-kit/internal'
+import { ModelCluster, modelStore, voterCounts } from '@base-kv/test-kit'
 import { type BenchOptions, className, MINUTE_MS, ModelBench } from './model-bench.ts'
 
 const GIB = 2 ** 30

@@ -11,8 +11,8 @@ import {
   spread,
   VirtualTime,
   voterCounts,
-} from '@base-kv/test-kit/internal'
-import { builtInFactories, replicaCount, replicaCountRules } from '../src/internal.ts'
+} from '@base-kv/test-kit'
+import { builtInFactories, replicaCount, replicaCountRules } from '../src/index.ts'
 
 const SEEDS = [1, 2, 3]
 const registry = new FactoryRegistry(builtInFactories(2))

@@ -1,9 +1,9 @@
 /** Default split and merge rules compare cost, and the default cap counts only ranges that load splits could have made. */
 import { describe, expect, test } from '@jest/globals'
-import type { RangeId } from '@base-kv/base/internal'
-import type { SplitHint, SplitLoad } from '@base-kv/landscape/internal'
+import type { RangeId } from '@base-kv/base'
+import type { SplitHint, SplitLoad } from '@base-kv/landscape'
 import { type View } from '@base-kv/runtime/internal'
-import { type BalancerHarness, ModelCluster, modelLoad } from '@base-kv/test-kit/internal'
+import { type BalancerHarness, ModelCluster, modelLoad } from '@base-kv/test-kit'
 import { balancer, modelReads } from './default-balancers.ts'
 
 const id = (n: number) => `1_${n}` as RangeId

@@ -1,7 +1,7 @@
-import type { SplitHint } from '@base-kv/landscape/internal'
+import type { SplitHint } from '@base-kv/landscape'
 import { configure, FactoryRegistry, settingsOf, type View } from '@base-kv/runtime/internal'
-import { BalancerHarness, modelLoad } from '@base-kv/test-kit/internal'
-import { builtInFactories } from '../src/internal.ts'
+import { BalancerHarness, modelLoad } from '@base-kv/test-kit'
+import { builtInFactories } from '../src/index.ts'
 
 export const { balancers } = configure(new FactoryRegistry(builtInFactories(2)), 'kv.store', { named: null })
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
-import { builtInFactories } from '../src/internal.ts'
+import { builtInFactories } from '../src/index.ts'
 import { configure, FactoryRegistry } from '@base-kv/runtime/internal'
-import { ModelCluster, modelLoad, ModelNodes, modelStore, seededRandom, VirtualTime } from '@base-kv/test-kit/internal'
+import { ModelCluster, modelLoad, ModelNodes, modelStore, seededRandom, VirtualTime } from '@base-kv/test-kit'
 
 const GIB = 2 ** 30
 const MINUTE_MS = 60_000

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import type { View } from '@base-kv/runtime/internal'
-import { ModelCluster, type ModelRange } from '@base-kv/test-kit/internal'
+import { ModelCluster, type ModelRange } from '@base-kv/test-kit'
 import { balancer } from './default-balancers.ts'
 
 const [MIB, GIB, GB] = [2 ** 20, 2 ** 30, 1e9]

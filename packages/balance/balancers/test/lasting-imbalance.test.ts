@@ -1,7 +1,7 @@
 /** How long an imbalance of load must last for each kind of move, and what `why` reports meanwhile. */
 import { describe, expect, test } from '@jest/globals'
-import type { RangeId } from '@base-kv/base/internal'
-import { constantHistory, loadStatistics } from '@base-kv/landscape/internal'
+import type { RangeId } from '@base-kv/base'
+import { constantHistory, loadStatistics } from '@base-kv/landscape'
 import { explain, summarizeNodes } from '@base-kv/runtime/internal'
 import {
   type BalancerHarness,
@@ -11,7 +11,7 @@ import {
   type ModelRange,
   seededRandom,
   VirtualTime,
-} from '@base-kv/test-kit/internal'
+} from '@base-kv/test-kit'
 import { balancer, balancers } from './default-balancers.ts'
 
 const MIB = 1_048_576

@@ -1,6 +1,6 @@
 /** The built-in balancers under default rules, with load, sizes, unhealthy nodes and pins. */
 import { describe, expect, test } from '@jest/globals'
-import type { RangeId } from '@base-kv/base/internal'
+import type { RangeId } from '@base-kv/base'
 import { summarizeNodes, type View } from '@base-kv/runtime/internal'
 import {
   leaderCounts,
@@ -12,7 +12,7 @@ import {
   seededRandom,
   VirtualTime,
   voterCounts,
-} from '@base-kv/test-kit/internal'
+} from '@base-kv/test-kit'
 import { balancer, balancers, modelReads } from './default-balancers.ts'
 
 const MB = 1e6

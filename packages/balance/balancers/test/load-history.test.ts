@@ -1,8 +1,8 @@
 /** How a range's load history is recorded, and how it follows the keys through transfers, splits and merges. */
 import { expect, test } from '@jest/globals'
-import { loadHistoryOf, type SplitHint } from '@base-kv/landscape/internal'
+import { loadHistoryOf, type SplitHint } from '@base-kv/landscape'
 import { leaderWorkOf, LoadRecorder, rangeUsage, replicaWorkOf } from '@base-kv/runtime/internal'
-import { ModelCluster, modelLoad, modelStore, type ModelRange } from '@base-kv/test-kit/internal'
+import { ModelCluster, modelLoad, modelStore, type ModelRange } from '@base-kv/test-kit'
 
 const reads = (rate: number, costPerKey = 1): SplitHint => ({
   ...modelLoad(rate, '', { costPerKey }),

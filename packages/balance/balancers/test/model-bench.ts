@@ -1,5 +1,5 @@
 /** Real controllers on a model cluster, with delayed gossip, and the commands that they completed. */
-import type { Command } from '@base-kv/landscape/internal'
+import type { Command } from '@base-kv/landscape'
 import {
   configure,
   customFactory,
@@ -8,8 +8,8 @@ import {
   type Override,
   type View,
 } from '@base-kv/runtime/internal'
-import { type ModelCluster, ModelNodes, seededRandom, VirtualTime } from '@base-kv/test-kit/internal'
-import { builtInFactories } from '../src/internal.ts'
+import { type ModelCluster, ModelNodes, seededRandom, VirtualTime } from '@base-kv/test-kit'
+import { builtInFactories } from '../src/index.ts'
 
 export const MINUTE_MS = 60_000
 export const className = (name: string): string => `org.apache.bifromq.kv.store.balance.${name}BalancerFactory`

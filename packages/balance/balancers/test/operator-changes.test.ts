@@ -1,6 +1,6 @@
 /** An operator's change ends the cool-downs and back-offs that began before it, and no other wait. */
 import { describe, expect, test } from '@jest/globals'
-import { leaderCounts, ModelCluster } from '@base-kv/test-kit/internal'
+import { leaderCounts, ModelCluster } from '@base-kv/test-kit'
 import { className, MINUTE_MS, ModelBench } from './model-bench.ts'
 
 const REPLICAS = className('ReplicaCnt')

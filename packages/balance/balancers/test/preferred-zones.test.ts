@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import type { View } from '@base-kv/runtime/internal'
-import { BalancerHarness, leaderCounts, ModelCluster, modelStore } from '@base-kv/test-kit/internal'
-import { rangeLeader } from '../src/internal.ts'
+import { BalancerHarness, leaderCounts, ModelCluster, modelStore } from '@base-kv/test-kit'
+import { rangeLeader } from '../src/index.ts'
 import { balancer, modelReads } from './default-balancers.ts'
 import { className, MINUTE_MS, ModelBench } from './model-bench.ts'
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
-import { leaderCounts, BalancerHarness, ModelCluster, modelStore, spread } from '@base-kv/test-kit/internal'
-import { rangeLeader } from '../src/internal.ts'
+import { leaderCounts, BalancerHarness, ModelCluster, modelStore, spread } from '@base-kv/test-kit'
+import { rangeLeader } from '../src/index.ts'
 
 const everywhere = () => [1, 2, 3]
 const newEvaluator = () => new BalancerHarness(rangeLeader, {})

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals'
-import type { SplitHint } from '@base-kv/landscape/internal'
+import type { SplitHint } from '@base-kv/landscape'
 import { initialRules } from '@base-kv/runtime/internal'
-import { BalancerHarness, ModelCluster } from '@base-kv/test-kit/internal'
-import { rangeMerge, rangeMergeRules } from '../src/internal.ts'
+import { BalancerHarness, ModelCluster } from '@base-kv/test-kit'
+import { rangeMerge, rangeMergeRules } from '../src/index.ts'
 
 const load: SplitHint = {
   type: 'kv_io_mutation',

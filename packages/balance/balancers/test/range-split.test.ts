@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals'
-import { noLoad } from '@base-kv/landscape/internal'
+import { noLoad } from '@base-kv/landscape'
 import { initialRules } from '@base-kv/runtime/internal'
-import { BalancerHarness, ModelCluster } from '@base-kv/test-kit/internal'
-import { rangeSplit, rangeSplitRules } from '../src/internal.ts'
+import { BalancerHarness, ModelCluster } from '@base-kv/test-kit'
+import { rangeSplit, rangeSplitRules } from '../src/index.ts'
 
 const hot = (changed: { ioDensity?: number; ioLatencyNanos?: number; keys?: number; at?: string | null } = {}) => ({
   type: 'kv_io_mutation' as const,

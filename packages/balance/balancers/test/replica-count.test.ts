@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { initialRules, problemsOf } from '@base-kv/runtime/internal'
-import { BalancerHarness, ModelCluster, spread, voterCounts } from '@base-kv/test-kit/internal'
-import { replicaCount, replicaCountRules } from '../src/internal.ts'
+import { BalancerHarness, ModelCluster, spread, voterCounts } from '@base-kv/test-kit'
+import { replicaCount, replicaCountRules } from '../src/index.ts'
 
 const specs = replicaCountRules({ votersPerRange: 3, learnersPerRange: 0 })
 const rules = (changed: Record<string, number> = {}) => ({ ...initialRules(specs), ...changed })

@@ -10,8 +10,8 @@ import {
   type ScriptCommand,
   seededRandom,
   VirtualTime,
-} from '@base-kv/test-kit/internal'
-import { builtInFactories } from '../src/internal.ts'
+} from '@base-kv/test-kit'
+import { builtInFactories } from '../src/index.ts'
 
 type Options = ScriptCommand['options']
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { initialRules } from '@base-kv/runtime/internal'
-import { BalancerHarness, ModelCluster, modelStore } from '@base-kv/test-kit/internal'
-import { unreachableReplica, unreachableReplicaRules } from '../src/internal.ts'
+import { BalancerHarness, ModelCluster, modelStore } from '@base-kv/test-kit'
+import { unreachableReplica, unreachableReplicaRules } from '../src/index.ts'
 
 function lost(): { model: ModelCluster; evaluator: BalancerHarness<unknown> } {
   const model = new ModelCluster(3)

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { customFactory, initialRules } from '@base-kv/runtime/internal'
-import { BalancerHarness, ModelCluster } from '@base-kv/test-kit/internal'
+import { BalancerHarness, ModelCluster } from '@base-kv/test-kit'
 import { leadersAtHome } from '../src/index.ts'
 
 const factory = customFactory('npm:@base-kv/leaders-at-home#leadersAtHome', leadersAtHome)

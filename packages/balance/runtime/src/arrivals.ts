@@ -1,6 +1,6 @@
 /** Remembers the replicas that stores have just received, because their reports of free space do not show them yet. */
-import type { RangeId, StoreId } from '@base-kv/base/internal'
-import type { Landscape } from '@base-kv/landscape/internal'
+import type { RangeId, StoreId } from '@base-kv/base'
+import type { Landscape } from '@base-kv/landscape'
 import { copiedBytes, copiesInFlight, type Members, newMembers } from './copies.ts'
 import { rangeUsage } from './range-usage.ts'
 

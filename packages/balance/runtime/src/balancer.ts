@@ -8,8 +8,8 @@
  * Gossip takes time, so two nodes may briefly disagree. That is safe: every command carries the exact version of its
  * range, and of two conflicting commands one is rejected.
  */
-import type { HostId, RangeId, StoreId } from '@base-kv/base/internal'
-import type { Command, EffectiveRoute, Landscape } from '@base-kv/landscape/internal'
+import type { HostId, RangeId, StoreId } from '@base-kv/base'
+import type { Command, EffectiveRoute, Landscape } from '@base-kv/landscape'
 import type { NodeSummary } from './node-summary.ts'
 import type { Rules } from './rules.ts'
 import type { StoreHealth } from './store-history.ts'

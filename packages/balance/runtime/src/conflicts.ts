@@ -5,8 +5,8 @@
  * When a balancer undoes a move of one with a lower priority, the loser's moves in that direction are suppressed for a
  * while, and for longer each time the conflict resumes. A move for health is never suppressed, and outranks any other.
  */
-import type { RangeId, StoreId } from '@base-kv/base/internal'
-import type { ClusterConfig, Command } from '@base-kv/landscape/internal'
+import type { RangeId, StoreId } from '@base-kv/base'
+import type { ClusterConfig, Command } from '@base-kv/landscape'
 import type { View } from './balancer.ts'
 import type { BalancerFactory, BalancingStep, StoreView } from './factory.ts'
 import { areOpposed, type Aspect, aspects, type Effect, effectOf } from './move-effect.ts'

@@ -12,14 +12,14 @@ import {
   type StoreId,
   type Timers,
   WorkThrottle,
-} from '@base-kv/base/internal'
+} from '@base-kv/base'
 import {
   type Command,
   effectiveRoute,
   emptyLandscape,
   type Landscape,
   type RangeVersion,
-} from '@base-kv/landscape/internal'
+} from '@base-kv/landscape'
 import type { Timestamps, View } from './balancer.ts'
 import { type BalancerConflict, type BalancerStatus, conflictsIn, statusesOf } from './balancer-status.ts'
 import { Conflicts } from './conflicts.ts'

@@ -1,5 +1,5 @@
 /** Which stores are receiving the data of a range, and which would if a command were executed. */
-import type { RangeId, StoreId } from '@base-kv/base/internal'
+import type { RangeId, StoreId } from '@base-kv/base'
 import {
   type ClusterConfig,
   type Command,
@@ -8,7 +8,7 @@ import {
   type RangeDescriptor,
   type StoreDescriptor,
   storeOf,
-} from '@base-kv/landscape/internal'
+} from '@base-kv/landscape'
 import { rangeUsage, type RangeUsage } from './range-usage.ts'
 
 export type Members = Pick<ClusterConfig, 'voters' | 'learners'>

@@ -6,8 +6,8 @@
  * Every node admits the same proposals in the same order, including those that other nodes execute. The leaders thus share a
  * receiver's slots without asking it.
  */
-import { formatSize, limits, type StoreId } from '@base-kv/base/internal'
-import { featureLevels, levelOf, storeOf } from '@base-kv/landscape/internal'
+import { formatSize, limits, type StoreId } from '@base-kv/base'
+import { featureLevels, levelOf, storeOf } from '@base-kv/landscape'
 import { type Arrivals, observeArrivals, SPACE_REPORTED_MS } from './arrivals.ts'
 import type { Finding, Move, View } from './balancer.ts'
 import { copiesInFlight, type Copy, copyOf, isStuck, largestRangeBytes } from './copies.ts'

@@ -1,5 +1,5 @@
 /** Validates what a third-party package exports, and turns it into balancer factories. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import type { Balancer } from './balancer.ts'
 import type { BalancerFactory } from './factory.ts'
 import type { RuleSpec } from './rules.ts'

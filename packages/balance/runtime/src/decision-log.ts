@@ -1,6 +1,6 @@
 /** The recent decisions of a store's balancers. A decision that repeats is logged once, even if its measurements change. */
-import { type KvErrorCode, limits } from '@base-kv/base/internal'
-import type { Command } from '@base-kv/landscape/internal'
+import { type KvErrorCode, limits } from '@base-kv/base'
+import type { Command } from '@base-kv/landscape'
 import type { Decision, Verdict } from './decide.ts'
 import { withoutMeasurements } from './quantities.ts'
 

@@ -1,6 +1,6 @@
 /** Answers "why" for each range and balancer, from the same evaluation that produces the moves. */
-import type { RangeId } from '@base-kv/base/internal'
-import { type Command, rangesOf } from '@base-kv/landscape/internal'
+import type { RangeId } from '@base-kv/base'
+import { type Command, rangesOf } from '@base-kv/landscape'
 import type { Evidence, Finding } from './balancer.ts'
 import { Conflicts } from './conflicts.ts'
 import { type BalancerInstance, evaluate, judgeCopies, losesVersion, type Situation } from './decide.ts'

@@ -1,5 +1,5 @@
 /** The balancer factories of a node, by class name, alias and short name. */
-import { KvError, nearest } from '@base-kv/base/internal'
+import { KvError, nearest } from '@base-kv/base'
 import { type BalancerFactory, balancingSteps } from './factory.ts'
 
 export type FoundFactory =

@@ -1,5 +1,5 @@
 /** A kind of balancer: its names, its rules and the services it applies to. */
-import type { StoreId } from '@base-kv/base/internal'
+import type { StoreId } from '@base-kv/base'
 import type { Balancer, IsolatedBalancer, View } from './balancer.ts'
 import type { AnyRuleSpec, ListRuleSpec, RuleSpec } from './rules.ts'
 

@@ -1,7 +1,7 @@
 /**
  * Live stores whose new replica of a range led here failed to become a voter. The next attempt prefers another store.
  */
-import type { RangeId, StoreId } from '@base-kv/base/internal'
+import type { RangeId, StoreId } from '@base-kv/base'
 
 /** After this time the store may have been repaired. */
 const FORGOTTEN_AFTER_MS = 600_000

@@ -4,8 +4,8 @@
  * A disk above `FILL_HIGH` gives replicas to clearly emptier ones. Other moves fill a disk beyond `FILL_SAFE` only from one that
  * is about as full, so they never undo that.
  */
-import { limits, type StoreId } from '@base-kv/base/internal'
-import { MACHINE_ATTRIBUTE, type StoreDescriptor } from '@base-kv/landscape/internal'
+import { limits, type StoreId } from '@base-kv/base'
+import { MACHINE_ATTRIBUTE, type StoreDescriptor } from '@base-kv/landscape'
 import type { Evidence, View } from './balancer.ts'
 import { copiesInFlight } from './copies.ts'
 import { percentText } from './quantities.ts'

@@ -1,6 +1,6 @@
 /** Sends this controller's history report when it changes, and keeps the reports of the other controllers. */
-import type { Clock, StoreId } from '@base-kv/base/internal'
-import { type Landscape, MACHINE_ATTRIBUTE, supportsHeadroom } from '@base-kv/landscape/internal'
+import type { Clock, StoreId } from '@base-kv/base'
+import { type Landscape, MACHINE_ATTRIBUTE, supportsHeadroom } from '@base-kv/landscape'
 import { decodeReport, encodeReport, type HistoryReport, withSendTime } from './shared-history.ts'
 
 /** Limits the gossip traffic of a report that keeps changing. */

@@ -1,5 +1,5 @@
 /** The load that a new leader reports for a range until its own load windows have caught up. */
-import { HINT_WINDOW_MS, noLoad, type SplitLoad } from '@base-kv/landscape/internal'
+import { HINT_WINDOW_MS, noLoad, type SplitLoad } from '@base-kv/landscape'
 import { currentWorkOf, rateOf, type RangeUsage, sustainedWorkOf } from './range-usage.ts'
 
 export type LoadKind = 'reads' | 'writes'

@@ -1,5 +1,5 @@
 /** Creates the instance of a balancer for one store, and resolves its settings. */
-import type { Clock } from '@base-kv/base/internal'
+import type { Clock } from '@base-kv/base'
 import type { Balancer, View } from './balancer.ts'
 import type { BalancerInstance } from './decide.ts'
 import { allSpecsOf, type BalancerFactory, type BalancingStep } from './factory.ts'

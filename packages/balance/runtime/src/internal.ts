@@ -1,9 +1,5 @@
 /** balance/runtime: the balancer interface, and the controller that runs it. */
-export type { Balancer, Evidence, Finding, Move, Outcome, Pins, Timestamps, View } from './balancer.ts'
-export type { BalancerPlugin, CustomBalancer } from './custom-factory.ts'
-export type { NodeSummary } from './node-summary.ts'
-export { notNegative, oddFrom1, type Rules, type RuleSpec, type RuleValue, share, wholeFrom } from './rules.ts'
-export type { StoreHealth } from './store-history.ts'
+export * from './index.ts'
 export type { IsolatedBalancer } from './balancer.ts'
 export type { BalancerConflict, BalancerStatus, InactiveRule } from './balancer-status.ts'
 export { configure } from './configure.ts'

@@ -7,7 +7,7 @@
  *
  * The current load is handed over in the same way, because a new leader has not measured the reads that others served.
  */
-import { type Boundary, covers, intersect, type RangeId } from '@base-kv/base/internal'
+import { type Boundary, covers, intersect, type RangeId } from '@base-kv/base'
 import {
   HINT_WINDOW_MS,
   type Landscape,
@@ -19,7 +19,7 @@ import {
   type SplitHint,
   type SplitLoad,
   summedHistory,
-} from '@base-kv/landscape/internal'
+} from '@base-kv/landscape'
 import {
   hasCaughtUp,
   HINT_TYPES,

@@ -1,6 +1,6 @@
 /** What a command changes, in a form that is short enough to gossip and shows whether one move undoes another. */
-import type { StoreId } from '@base-kv/base/internal'
-import type { ClusterConfig, Command } from '@base-kv/landscape/internal'
+import type { StoreId } from '@base-kv/base'
+import type { ClusterConfig, Command } from '@base-kv/landscape'
 
 /** Only moves of the same aspect of a range can undo each other. */
 export const aspects = ['leader', 'replicas', 'boundary'] as const

@@ -2,7 +2,7 @@
  * The recent moves of one store's balancers. They are gossiped, because a move is often undone by another store: the
  * range's next leader. conflicts.ts draws the conclusions.
  */
-import type { RangeId } from '@base-kv/base/internal'
+import type { RangeId } from '@base-kv/base'
 import type { Effect } from './move-effect.ts'
 
 export interface MoveRecord extends Effect {

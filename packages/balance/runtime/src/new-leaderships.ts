@@ -1,6 +1,6 @@
 /** The ranges that this store has only just begun to lead. Their previous leader's move records may not be here yet. */
-import type { RangeId, StoreId } from '@base-kv/base/internal'
-import { type Landscape, storeOf } from '@base-kv/landscape/internal'
+import type { RangeId, StoreId } from '@base-kv/base'
+import { type Landscape, storeOf } from '@base-kv/landscape'
 import { RECORD_DELAY_MS } from './move-log.ts'
 
 export class NewLeaderships {

@@ -1,6 +1,6 @@
 /** The stores of a node share one process and one disk, so each service's balancers must know about the other stores. */
-import type { HostId } from '@base-kv/base/internal'
-import { emptyLandscape, type Landscape, LOAD_SCALES_MS } from '@base-kv/landscape/internal'
+import type { HostId } from '@base-kv/base'
+import { emptyLandscape, type Landscape, LOAD_SCALES_MS } from '@base-kv/landscape'
 import { copiesInFlight } from './copies.ts'
 import { type LoadMeasure, rangeUsage, replicaLoadOf, replicaWorkOf, workOf } from './range-usage.ts'
 

@@ -1,5 +1,5 @@
 /** Supervises an isolated balancer: starts it on demand, keeps its last outcome, and suspends it when it fails. */
-import type { Clock } from '@base-kv/base/internal'
+import type { Clock } from '@base-kv/base'
 import type { Balancer, IsolatedBalancer, Outcome, View } from './balancer.ts'
 import { checkedOutcome } from './checked-outcome.ts'
 

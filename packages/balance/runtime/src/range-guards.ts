@@ -3,7 +3,7 @@
  * visible in the landscape. A change of members or boundary is visible once the range's version has risen; a leader
  * transfer, once its term has.
  */
-import type { RangeId, StoreId, Term } from '@base-kv/base/internal'
+import type { RangeId, StoreId, Term } from '@base-kv/base'
 import {
   type Command,
   isNewerVersion,
@@ -12,7 +12,7 @@ import {
   type RouteEntry,
   rangesOf,
   storeOf,
-} from '@base-kv/landscape/internal'
+} from '@base-kv/landscape'
 import { FailedReplicas } from './failed-replicas.ts'
 import { countText } from './quantities.ts'
 

@@ -1,5 +1,5 @@
 /** The ranges of a landscape with their size and load, combined from the reports of all replicas. */
-import type { RangeId, StoreId } from '@base-kv/base/internal'
+import type { RangeId, StoreId } from '@base-kv/base'
 import {
   constantHistory,
   effectiveRoute,
@@ -12,7 +12,7 @@ import {
   loadHistoryOf,
   type RangeDescriptor,
   type SplitLoad,
-} from '@base-kv/landscape/internal'
+} from '@base-kv/landscape'
 
 export interface RangeUsage {
   /** The leader's descriptor or, without a leader, the newest one. */

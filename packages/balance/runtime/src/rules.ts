@@ -1,5 +1,5 @@
 /** Balancer rules are named numbers or, for built-in balancers, named lists. One specification per rule validates it and describes it. */
-import { nearest } from '@base-kv/base/internal'
+import { nearest } from '@base-kv/base'
 
 export type RuleValue = number
 export type Rules = Readonly<Record<string, RuleValue>>

@@ -5,7 +5,7 @@
  * Times are on the sender's monotonic clock. A receiver converts them by assuming that the report was sent when it
  * arrived, so wall clocks need not agree. Senders repeat their report whenever a node joins.
  */
-import type { RangeId, StoreId } from '@base-kv/base/internal'
+import type { RangeId, StoreId } from '@base-kv/base'
 import type { Timestamps } from './balancer.ts'
 import { aspects } from './move-effect.ts'
 import type { MoveRecord } from './move-log.ts'

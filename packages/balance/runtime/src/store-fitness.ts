@@ -1,6 +1,6 @@
 /** Decides from the cluster's state whether a move is for health, whichever balancer proposes it. */
-import type { StoreId } from '@base-kv/base/internal'
-import { type ClusterConfig, type Command, diskImpairment, storeOf } from '@base-kv/landscape/internal'
+import type { StoreId } from '@base-kv/base'
+import { type ClusterConfig, type Command, diskImpairment, storeOf } from '@base-kv/landscape'
 import type { BalancerFactory, StoreView, UnfitStores } from './factory.ts'
 
 export const Urgency = { balance: 0, decommission: 1, repair: 2 } as const

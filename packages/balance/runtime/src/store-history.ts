@@ -2,8 +2,8 @@
  * One node's observations of when stores appeared, restarted and disappeared. Stores in the first landscape count as
  * having always been live. shared-history.ts combines the observations of all nodes.
  */
-import type { HostId, StoreId } from '@base-kv/base/internal'
-import { type Landscape, MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
+import type { HostId, StoreId } from '@base-kv/base'
+import { type Landscape, MACHINE_ATTRIBUTE } from '@base-kv/landscape'
 
 export interface StoreHealth {
   readonly isLive: boolean

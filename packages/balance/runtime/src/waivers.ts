@@ -2,8 +2,8 @@
  * An operator's change must not wait for cool-downs that earlier settings caused. Each store waives those of the ranges
  * it leads, and gossips up to what time, so that all nodes plan alike without agreeing on when the change was made.
  */
-import type { RangeId, StoreId } from '@base-kv/base/internal'
-import { type Command, type EffectiveRoute, rangesOf } from '@base-kv/landscape/internal'
+import type { RangeId, StoreId } from '@base-kv/base'
+import { type Command, type EffectiveRoute, rangesOf } from '@base-kv/landscape'
 import type { Timestamps } from './balancer.ts'
 
 /** The key of the waiver for ranges that have none of their own. */

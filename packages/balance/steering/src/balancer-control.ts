@@ -2,7 +2,7 @@
  * The operator's interface to the balancers. Any node answers for the whole cluster. `store` is a service name such
  * as kv.store; `balancer` is any name of a balancer.
  */
-import type { StoreId } from '@base-kv/base/internal'
+import type { StoreId } from '@base-kv/base'
 import type {
   BalancerStatus,
   Decided,

@@ -1,5 +1,5 @@
 /** Why a projection may differ from what then happens. */
-import type { RangeId } from '@base-kv/base/internal'
+import type { RangeId } from '@base-kv/base'
 import { leaderWorkOf, type Move, type RangeUsage, rangeUsage, type Situation } from '@base-kv/runtime/internal'
 import type { Usage } from './usage.ts'
 

@@ -1,14 +1,13 @@
-/** The released API of this package. The list does not grow. */
-// prettier-ignore
-export {
-  type BalancedStore, type BalancerState, type Change, type Changed, disableKey,
-  type ExpectedRange, type IdleBalancer, type Inspector, type NamedBalancer, NodeBalancers, type NodeBalancersDeps,
-  type NodeUsage, overridesOf, type Pin, PinBook, type PinBookDeps, type PinTarget, type Plan, type PlannedCommand,
-  planOf, problemsOfChange, project, type Projection, type ProjectionOptions, type Registers, type Reported,
-  ruleRegisters, type Scenario, type Usage, usageOf, WHAT_IF_MAX_MS,
-} from './internal.ts'
-// prettier-ignore
-export {
-  type BalancerControl, type Choices, NodeSteering, ruleChoices, type SteeredStore, type Steering, type SteeringDeps,
-  type SteeringDoors,
-} from './released.ts'
+/**
+ * balance/steering: runs one node's balancers, and lets operators inspect and control them. Start with
+ * balancer-control.ts.
+ */
+export * from './override-registers.ts'
+export * from './node-balancers.ts'
+export * from './plan.ts'
+export type { Reported } from './reported-states.ts'
+export * from './balancer-control.ts'
+export * from './pin-book.ts'
+export { NEW_NODES_MAX, type NewNodes, type Scenario } from './scenario.ts'
+export * from './usage.ts'
+export * from './what-if.ts'

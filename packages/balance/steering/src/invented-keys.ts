@@ -1,5 +1,5 @@
 /** Only a replica knows where its range divides. For the ranges that a projection creates, these keys stand in. */
-import type { Boundary } from '@base-kv/base/internal'
+import type { Boundary } from '@base-kv/base'
 
 export class InventedKeys {
   readonly #keys = new Set<string>()

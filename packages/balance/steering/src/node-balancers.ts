@@ -1,7 +1,7 @@
 /** Runs one controller for each store of the node, and connects it to the gossiped overrides, pins and reports. */
-import { KvError, type Random, type StoreId, type Timers } from '@base-kv/base/internal'
-import { HybridClock, hlcToBigint } from '@base-kv/hlc/internal'
-import { type Command, emptyLandscape, type Landscape } from '@base-kv/landscape/internal'
+import { KvError, type Random, type StoreId, type Timers } from '@base-kv/base'
+import { HybridClock, hlcToBigint } from '@base-kv/hlc'
+import { type Command, emptyLandscape, type Landscape } from '@base-kv/landscape'
 import {
   allSpecsOf,
   type CommandResult,

@@ -5,8 +5,8 @@
  * for a service, `p/SERVICE/NODE`, with one line per pin. Of several lines about one subject, the highest edit number
  * wins. Unpinning writes an expired line, which is kept as long as another register has an unexpired one.
  */
-import { type Clock, KvError, type RangeId, type StoreId } from '@base-kv/base/internal'
-import type { Landscape, RangeDescriptor } from '@base-kv/landscape/internal'
+import { type Clock, KvError, type RangeId, type StoreId } from '@base-kv/base'
+import type { Landscape, RangeDescriptor } from '@base-kv/landscape'
 import { type Pins, rangeUsage } from '@base-kv/runtime/internal'
 import type { Registers } from './override-registers.ts'
 

@@ -1,6 +1,6 @@
 /** The plan for the whole cluster, from one evaluation on any store. It does not say when each command runs. */
-import { type Boundary, compareStarts, type RangeId, type StoreId } from '@base-kv/base/internal'
-import { type Command, effectiveRoute, type Landscape, rangesOf } from '@base-kv/landscape/internal'
+import { type Boundary, compareStarts, type RangeId, type StoreId } from '@base-kv/base'
+import { type Command, effectiveRoute, type Landscape, rangesOf } from '@base-kv/landscape'
 import type { Decision } from '@base-kv/runtime/internal'
 
 export interface Plan {

@@ -1,5 +1,5 @@
 /** A copy of a landscape on which commands take effect at once and always succeed. */
-import { parseRangeId, type RangeId, rangeId, type StoreId, term } from '@base-kv/base/internal'
+import { parseRangeId, type RangeId, rangeId, type StoreId, term } from '@base-kv/base'
 import {
   type ClusterConfig,
   type Command,
@@ -7,7 +7,7 @@ import {
   landscapeOf,
   type RangeDescriptor,
   type StoreDescriptor,
-} from '@base-kv/landscape/internal'
+} from '@base-kv/landscape'
 import { rangeUsage } from '@base-kv/runtime/internal'
 import { InventedKeys } from './invented-keys.ts'
 import { busiestHints, continuedStatistics, mergedRange, splitRange } from './projected-range.ts'

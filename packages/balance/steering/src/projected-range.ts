@@ -1,5 +1,5 @@
 /** The size and load that a range would report: if the load continues, after a split, and after a merge. */
-import { type Boundary, compareKeys, type RangeId } from '@base-kv/base/internal'
+import { type Boundary, compareKeys, type RangeId } from '@base-kv/base'
 import {
   type Landscape,
   type LoadHistory,
@@ -11,7 +11,7 @@ import {
   type SplitHint,
   type SplitLoad,
   summedHistory,
-} from '@base-kv/landscape/internal'
+} from '@base-kv/landscape'
 import { type RangeUsage, type RangeWork, rateOf } from '@base-kv/runtime/internal'
 import type { InventedKeys } from './invented-keys.ts'
 

@@ -1,7 +1,7 @@
 /** The free disk space and the CPU usage of stores, as replicas and leaders move between them. */
-import { BUSY } from '@base-kv/balancers/internal'
-import type { StoreId } from '@base-kv/base/internal'
-import type { Landscape, StoreDescriptor } from '@base-kv/landscape/internal'
+import { BUSY } from '@base-kv/balancers'
+import type { StoreId } from '@base-kv/base'
+import type { Landscape, StoreDescriptor } from '@base-kv/landscape'
 import { rangeUsage, workOf } from '@base-kv/runtime/internal'
 
 interface Share {

@@ -1,5 +1,5 @@
 /** The state of a store's balancers, gossiped as one JSON entry per store. */
-import { parseStoreId, type StoreId } from '@base-kv/base/internal'
+import { parseStoreId, type StoreId } from '@base-kv/base'
 import { aspects, type BalancerStatus } from '@base-kv/runtime/internal'
 import type { BalancerState } from './balancer-control.ts'
 

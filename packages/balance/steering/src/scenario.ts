@@ -1,5 +1,5 @@
 /** The nodes that a what-if scenario removes and adds. */
-import { hostId, KvError, limits, type StoreId, storeId } from '@base-kv/base/internal'
+import { hostId, KvError, limits, type StoreId, storeId } from '@base-kv/base'
 import {
   type Landscape,
   LATEST_LEVEL,
@@ -7,7 +7,7 @@ import {
   PLACEMENT_VERSION,
   type StoreDescriptor,
   type StoreStatistics,
-} from '@base-kv/landscape/internal'
+} from '@base-kv/landscape'
 
 export interface Scenario {
   readonly loseNodes?: readonly string[]

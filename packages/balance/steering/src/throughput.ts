@@ -1,5 +1,5 @@
 /** Whether a projected placement can serve more of the present requests, by the estimate that also decides splits and merges. */
-import { BoundaryRelief, RELIEF_SHARE_MIN } from '@base-kv/balancers/internal'
+import { BoundaryRelief, RELIEF_SHARE_MIN } from '@base-kv/balancers'
 import { leaderWorkOf, percentText, rangeUsage, type Situation } from '@base-kv/runtime/internal'
 import { LOAD_MIN } from './caveats.ts'
 

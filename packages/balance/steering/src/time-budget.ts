@@ -1,5 +1,5 @@
 /** The time limit of a long computation on the main thread, which must leave the node time to serve requests. */
-import { type Clock, sleep, type Timers, withTimeout } from '@base-kv/base/internal'
+import { type Clock, sleep, type Timers, withTimeout } from '@base-kv/base'
 
 /** The pause after a step, as a share of its duration. */
 const PAUSE_SHARE = 0.5

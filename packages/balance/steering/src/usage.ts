@@ -1,7 +1,7 @@
 /** Placement, size and load by node and by range, as the balancers see them. */
-import { leaderProblems, rebalanceProblem } from '@base-kv/balancers/internal'
-import type { StoreId } from '@base-kv/base/internal'
-import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
+import { leaderProblems, rebalanceProblem } from '@base-kv/balancers'
+import type { StoreId } from '@base-kv/base'
+import { MACHINE_ATTRIBUTE } from '@base-kv/landscape'
 import { leaderWorkOf, type RangeUsage, rangeUsage, type View } from '@base-kv/runtime/internal'
 
 export interface NodeUsage {

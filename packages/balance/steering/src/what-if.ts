@@ -1,6 +1,6 @@
 /** Runs the real balancers on a modified copy of the landscape, in simulated time, until they have nothing left to do. */
-import type { Clock, RangeId, Timers } from '@base-kv/base/internal'
-import { effectiveRoute, type RangeDescriptor, rangesOf } from '@base-kv/landscape/internal'
+import type { Clock, RangeId, Timers } from '@base-kv/base'
+import { effectiveRoute, type RangeDescriptor, rangesOf } from '@base-kv/landscape'
 import {
   type BalancerInstance,
   Conflicts,

@@ -1,11 +1,11 @@
 /** Balancer control with a custom balancer: what-if in a conflict and at its time limit, unpinning, reported rules. */
 import { describe, expect, test } from '@jest/globals'
-import { builtInFactories } from '@base-kv/balancers/internal'
-import { rangeId } from '@base-kv/base/internal'
-import type { Command } from '@base-kv/landscape/internal'
+import { builtInFactories } from '@base-kv/balancers'
+import { rangeId } from '@base-kv/base'
+import type { Command } from '@base-kv/landscape'
 import { type BalancerFactory, configure, customFactory, FactoryRegistry, type View } from '@base-kv/runtime/internal'
-import { ModelCluster, modelStore, seededRandom, VirtualTime } from '@base-kv/test-kit/internal'
-import { NodeBalancers, type Projection, type Scenario } from '../src/internal.ts'
+import { ModelCluster, modelStore, seededRandom, VirtualTime } from '@base-kv/test-kit'
+import { NodeBalancers, type Projection, type Scenario } from '../src/index.ts'
 
 const KV = 'kv.store'
 const className = (name: string) => `org.apache.bifromq.kv.store.balance.${name}BalancerFactory`

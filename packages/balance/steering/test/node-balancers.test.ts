@@ -1,11 +1,11 @@
 /** Operators' commands and queries, on nodes whose registers replicate instantly. */
 import { describe, expect, test } from '@jest/globals'
 import * as fc from 'fast-check'
-import { builtInFactories } from '@base-kv/balancers/internal'
-import { type Command, landscapeOf } from '@base-kv/landscape/internal'
+import { builtInFactories } from '@base-kv/balancers'
+import { type Command, landscapeOf } from '@base-kv/landscape'
 import { configure, FactoryRegistry } from '@base-kv/runtime/internal'
-import { ModelCluster, modelStore, seededRandom, VirtualTime } from '@base-kv/test-kit/internal'
-import { NodeBalancers, type Reported, type BalancerControl } from '../src/internal.ts'
+import { ModelCluster, modelStore, seededRandom, VirtualTime } from '@base-kv/test-kit'
+import { NodeBalancers, type Reported, type BalancerControl } from '../src/index.ts'
 
 const REPLICAS = 'org.apache.bifromq.kv.store.balance.ReplicaCntBalancerFactory'
 const SPLIT = 'org.apache.bifromq.kv.store.balance.RangeSplitBalancerFactory'

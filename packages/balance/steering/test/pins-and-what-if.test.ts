@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals'
-import { builtInFactories } from '@base-kv/balancers/internal'
-import { compareKeys } from '@base-kv/base/internal'
-import { constantHistory, loadStatistics } from '@base-kv/landscape/internal'
+import { builtInFactories } from '@base-kv/balancers'
+import { compareKeys } from '@base-kv/base'
+import { constantHistory, loadStatistics } from '@base-kv/landscape'
 import { configure, customFactory, FactoryRegistry } from '@base-kv/runtime/internal'
-import { ModelCluster, modelLoad, seededRandom, VirtualTime } from '@base-kv/test-kit/internal'
-import { NodeBalancers, PinBook, type Projection, type Scenario } from '../src/internal.ts'
+import { ModelCluster, modelLoad, seededRandom, VirtualTime } from '@base-kv/test-kit'
+import { NodeBalancers, PinBook, type Projection, type Scenario } from '../src/index.ts'
 
 const KV = 'kv.store'
 

@@ -1,4 +1,4 @@
-import { KvError, type Timers } from '@base-kv/base/internal'
+import { KvError, type Timers } from '@base-kv/base'
 
 /** For a read or a wait, which leaves nothing to check. */
 export const cancelled = (signal: AbortSignal): KvError =>

@@ -1,4 +1,4 @@
-import type { Random } from '@base-kv/base/internal'
+import type { Random } from '@base-kv/base'
 
 export interface Backoff {
   readonly leastMs: number

@@ -1,5 +1,5 @@
 /** Text form of keys and values: UTF-8, or binary data with a `hex:` or `base64:` prefix. */
-import { KvError, plainText } from '@base-kv/base/internal'
+import { KvError, plainText } from '@base-kv/base'
 
 /**
  * @internal

@@ -1,5 +1,5 @@
 /** Puts the application's frames into the stack of an error that arrives from the network or from a timer. */
-import type { KvError } from '@base-kv/base/internal'
+import type { KvError } from '@base-kv/base'
 
 /**
  * A promise that rejects with a copy of `error`. Resolve the call's promise with it.

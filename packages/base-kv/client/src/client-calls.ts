@@ -1,6 +1,6 @@
 /** The public client interface, which open-client.ts implements. */
-import type { Boundary } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import type { Boundary } from '@base-kv/base'
+import type { v1 } from '@base-kv/protocol'
 import type { DeleteRangeOptions, DeleteSpan } from './keys/delete-range.ts'
 import type { Election, ElectionOptions } from './locks/election.ts'
 import type { Entry, KeyAt } from './keys/entry.ts'

@@ -1,5 +1,5 @@
-/** base-kv/client: the documented API, which public.ts lists by name, and the helpers of the CLI and the admin API. */
-export * from './public.ts'
+/** base-kv/client: the documented API, which index.ts lists by name, and the helpers of the CLI and the admin API. */
+export * from './index.ts'
 export type { SnapshotClient as CurrentClient } from './client-calls.ts'
 export { realDeps } from './options.ts'
 export { IdempotentWriter, type KeyWriter } from './keys/idempotent-writer.ts'

@@ -1,4 +1,4 @@
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 
 /** The same as `engines` in the root package.json. */
 const NODE_MAJOR_MIN = 26

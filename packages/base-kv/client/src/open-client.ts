@@ -1,6 +1,6 @@
 /** Implements client-calls.ts. A call is validated and encoded in request.ts, routed by router.ts and batched by pipeline.ts. */
-import { assert, type Boundary, type KvError } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import { assert, type Boundary, type KvError } from '@base-kv/base'
+import type { v1 } from '@base-kv/protocol'
 import {
   coerceCallOptions,
   DELETE_OPTIONS,

@@ -1,4 +1,4 @@
-import { type Clock, KvError, type Log, type Random, type Timers, limits, silentLog } from '@base-kv/base/internal'
+import { type Clock, KvError, type Log, type Random, type Timers, limits, silentLog } from '@base-kv/base'
 import {
   type ChannelOptions,
   type RpcChannel,
@@ -7,7 +7,7 @@ import {
   openChannel,
   parseAddress,
   type TokenFunction,
-} from '@base-kv/rpc/internal'
+} from '@base-kv/rpc'
 import { coerceNumber, reportUnknownFields, type UnknownField } from './arguments/coerce-arguments.ts'
 import { warnOnce } from './arguments/warn-once.ts'
 

@@ -1,5 +1,5 @@
-import { KvError, type KvErrorCode, needsUpgrade, receivedReason } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { KvError, type KvErrorCode, needsUpgrade, receivedReason } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 
 const codes: Readonly<Record<number, KvErrorCode>> = {
   [v1.ReplyCode.BAD_VERSION]: 'BadVersion',

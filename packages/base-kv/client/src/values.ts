@@ -1,5 +1,5 @@
 /** Text and JSON in keys and values. The store holds only bytes, so a value does not record its format. */
-import { KvError, showBytes } from '@base-kv/base/internal'
+import { KvError, showBytes } from '@base-kv/base'
 import { wrongType } from './arguments/check-arguments.ts'
 import type { Bytes } from './options.ts'
 

@@ -1,5 +1,5 @@
 import { types } from 'node:util'
-import { freePorts } from '@base-kv/test-kit/internal'
+import { freePorts } from '@base-kv/test-kit'
 import { expect, test } from '@jest/globals'
 import { errorFrom, open } from './opened.ts'
 

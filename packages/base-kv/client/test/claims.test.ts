@@ -1,5 +1,5 @@
 /** The requests that follow a claim in doubt. The simulator's lock scenarios cover the outcomes. */
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 import { expect, test } from '@jest/globals'
 import { answer, type Fate, type SeenOp } from './fake-cluster.ts'
 import { errorFrom, open, startCluster } from './opened.ts'

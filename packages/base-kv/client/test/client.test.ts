@@ -1,6 +1,6 @@
-import { KvError, limits } from '@base-kv/base/internal'
+import { KvError, limits } from '@base-kv/base'
 import { describe, expect, test } from '@jest/globals'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { type KvClient, openClient } from '../src/internal.ts'
 import { realDeps } from '../src/options.ts'
 import { closing, collect, errorFrom, open, openCluster, openOnVirtualTime, startCluster, textOf } from './opened.ts'

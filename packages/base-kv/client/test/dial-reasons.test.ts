@@ -3,8 +3,8 @@ import { once } from 'node:events'
 import { createServer as createHttpServer } from 'node:http'
 import { type AddressInfo, createServer, type Server } from 'node:net'
 import { expect, test } from '@jest/globals'
-import { toKvError } from '@base-kv/base/internal'
-import { freePorts } from '@base-kv/test-kit/internal'
+import { toKvError } from '@base-kv/base'
+import { freePorts } from '@base-kv/test-kit'
 import { openClient } from '../src/internal.ts'
 
 async function reasonAt(port: number) {

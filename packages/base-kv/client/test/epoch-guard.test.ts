@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
-import { assessHealth, observeCluster } from '@base-kv/health/internal'
+import { assessHealth, observeCluster } from '@base-kv/health'
 import { type KvClient, openClient } from '../src/internal.ts'
 import { FakeCluster } from './fake-cluster.ts'
 

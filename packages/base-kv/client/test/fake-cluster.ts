@@ -2,15 +2,15 @@
  * Nodes in this process that speak the real protocol over real sockets and share one map. What each operation meets is
  * decided by `fate`; `applied` records every write that took effect, so that a test can hold the client to its word.
  */
-import { KvError, silentLog } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { KvError, silentLog } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import {
   type BidiStream,
   type ReplyStream,
   type RpcServer,
   type ServiceTable,
   startRpcServer,
-} from '@base-kv/rpc/internal'
+} from '@base-kv/rpc'
 import { createServer, type Server, type Socket } from 'node:net'
 
 export type Fate =

@@ -1,8 +1,8 @@
 /** The writer against a real request table, which is small so that it is soon full. */
 import { expect, test } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { RpcChannel } from '@base-kv/rpc/internal'
+import { KvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { RpcChannel } from '@base-kv/rpc'
 import { RequestTable } from '../../range/src/apply/request-table.ts'
 import { clientIdFromHex, type RequestId } from '../../range/src/log/request-id.ts'
 import { frozen } from '../../range/src/refusals.ts'

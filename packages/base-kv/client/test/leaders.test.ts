@@ -1,4 +1,4 @@
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 import { describe, expect, test } from '@jest/globals'
 import { answer } from './fake-cluster.ts'
 import { open, openCluster, putsUntil, startCluster, textOf } from './opened.ts'

@@ -1,7 +1,7 @@
 /** Long-lived streams against a real server, whose limit on the calls of a connection the simulator does not model. */
 import { expect, test } from '@jest/globals'
-import { limits, silentLog } from '@base-kv/base/internal'
-import { openChannel, type RpcChannel, startRpcServer } from '@base-kv/rpc/internal'
+import { limits, silentLog } from '@base-kv/base'
+import { openChannel, type RpcChannel, startRpcServer } from '@base-kv/rpc'
 import { reserveStream, StreamChannels } from '../src/connections/long-streams.ts'
 import { closing } from './opened.ts'
 

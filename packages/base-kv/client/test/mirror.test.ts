@@ -1,9 +1,9 @@
 /** The mirror and watches with boundaries, against nodes that send scripted pages. */
 import { expect, test } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { ReplyStream } from '@base-kv/rpc/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { KvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { ReplyStream } from '@base-kv/rpc'
+import { until } from '@base-kv/test-kit'
 import { decodeText, type Mirror, mirror, type MirrorOptions } from '../src/internal.ts'
 import { errorFrom, open, openCluster } from './opened.ts'
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { inNodeNames } from '../src/admin/management.ts'
 
 const ids = [

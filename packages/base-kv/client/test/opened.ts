@@ -1,6 +1,6 @@
 /** Clients and clusters that a test opens. All are closed after the test. */
-import { KvError } from '@base-kv/base/internal'
-import { VirtualTime } from '@base-kv/test-kit/internal'
+import { KvError } from '@base-kv/base'
+import { VirtualTime } from '@base-kv/test-kit'
 import { afterEach, expect } from '@jest/globals'
 import { type ClientOptions, type KvClient, openClient } from '../src/internal.ts'
 import { realDeps } from '../src/options.ts'

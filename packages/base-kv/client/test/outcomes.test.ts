@@ -3,8 +3,8 @@
  * called failed was not applied; one that is called done was; none is applied twice, although all are sent again; and
  * unknown is only what its deadline has cut off.
  */
-import { KvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { KvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import { expect, test } from '@jest/globals'
 import * as fc from 'fast-check'
 import { type KvClient, openClient } from '../src/internal.ts'

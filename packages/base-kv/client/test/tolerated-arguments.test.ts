@@ -1,6 +1,6 @@
 /** Calls that do not match the declared types but that release 91a567a accepts. Each must work, with a warning. */
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 import type { KvClient } from '../src/internal.ts'
 import { readSettings } from '../src/options.ts'
 import { callRequest } from '../src/keys/request.ts'

@@ -3,7 +3,7 @@
  * merge. Each split and merge raises the high half of `ver` above that of all parents, so the claim with the higher one
  * is newer. Each key goes to its newest claim, which yields disjoint pieces.
  */
-import { type Boundary, compareEnds, compareKeys, compareStarts, contains } from '@base-kv/base/internal'
+import { type Boundary, compareEnds, compareKeys, compareStarts, contains } from '@base-kv/base'
 
 /** A part of a claim, or all of it, that no newer claim covers. */
 export interface Piece<T> {

@@ -1,5 +1,5 @@
 /** Commands for a range's leader. Each carries the range version that its author saw, so a stale one is rejected. */
-import type { RangeId, StoreId } from '@base-kv/base/internal'
+import type { RangeId, StoreId } from '@base-kv/base'
 import type { RangeVersion } from './descriptors.ts'
 
 interface RangeCommand {

@@ -1,5 +1,5 @@
 /** The descriptors that stores publish for routing, balancing and display. */
-import type { Boundary, HostId, LogIndex, RangeId, StoreId, Term } from '@base-kv/base/internal'
+import type { Boundary, HostId, LogIndex, RangeId, StoreId, Term } from '@base-kv/base'
 import type { SplitHint } from './split-hint.ts'
 
 /**

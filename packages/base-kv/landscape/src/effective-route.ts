@@ -6,7 +6,7 @@
  * ranges claim a key, the higher high half of `ver` wins, because each split and merge raises it above that of all
  * parents.
  */
-import { type Boundary, compareStarts, parseRangeId, type RangeId, sameBoundary } from '@base-kv/base/internal'
+import { type Boundary, compareStarts, parseRangeId, type RangeId, sameBoundary } from '@base-kv/base'
 import { layClaims } from './claims.ts'
 import type { RangeDescriptor, RangeState, StoreDescriptor } from './descriptors.ts'
 import type { Landscape } from './landscape.ts'

@@ -3,7 +3,7 @@
  * It rests on what the voter was seen to do, not on causes: sync its log, acknowledge entries and apply them.
  * docs/internals/health.md describes how the evidence is collected.
  */
-import { formatSize } from '@base-kv/base/internal'
+import { formatSize } from '@base-kv/base'
 
 export const impairmentLimits = {
   /** Syncs that take this long are slow. */

@@ -1,13 +1,23 @@
-/** The released API of this package. The list does not grow. */
-// prettier-ignore
+/** base-kv/landscape: types and pure functions for the cluster view. */
+export * from './claims.ts'
+export * from './commands.ts'
+export * from './descriptors.ts'
+export * from './effective-route.ts'
 export {
-  type ChangeReplicas, type ClusterConfig, type Command, commonLevel, constantHistory, effectiveEpoch, effectiveRoute,
-  type EffectiveRoute, emptyLandscape, FIRST_LEVEL, formatVersion, highestLevel, HINT_WINDOW_MS, indexOfPiece,
-  isNewerVersion, isWhole, type Landscape, landscapeOf, LATEST_LEVEL, layClaims, type Leaving, levelOf, LOAD_SCALES_MS,
-  type LoadHistory, loadHistoryOf, loadStatistics, MACHINE_ATTRIBUTE, type MemberProgress, type MergeRanges, noLoad,
-  type Piece, pieceOf, type Pieces, PLACEMENT_VERSION, type RangeDescriptor, type RangeRole, rangesOf, type RangeState,
-  type RangeStatistics, type RangeVersion, type ReplicaDescriptor, type RouteEntry, sameVersion, scaledHistory,
-  type ServiceUpgrade, type SplitHint, type SplitHintType, type SplitLoad, type SplitRange, type StoreDescriptor,
-  storeOf, type StoreStatistics, summedHistory, supportedLevelOf, supportsPlacement, type TransferLeader,
-  type UpgradeNode, upgradeStatus, type UpgradeStatus, type UpgradeStatusOptions, versionNumber,
-} from './internal.ts'
+  debtImpairment,
+  diskImpairment,
+  type Impairment,
+  impairmentLimits,
+  poorlyLinked,
+  voterImpairment,
+} from './impairment.ts'
+export * from './landscape.ts'
+export { leaderRank } from './leader-rank.ts'
+export * from './load-history.ts'
+export * from './placement-support.ts'
+export type * from './route.ts'
+export * from './split-hint.ts'
+export * from './store-names.ts'
+export * from './level.ts'
+export * from './upgrade-status.ts'
+export { type DataWork, dataWork } from './data-work.ts'

@@ -1,4 +1,4 @@
-import type { StoreId } from '@base-kv/base/internal'
+import type { StoreId } from '@base-kv/base'
 import type { StoreDescriptor } from './descriptors.ts'
 
 /** The live stores of one service, as one node sees them. Invariant: sorted by store ID, without duplicates. */

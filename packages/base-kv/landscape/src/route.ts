@@ -1,5 +1,5 @@
 /** What a client knows about where a range is. */
-import type { Boundary } from '@base-kv/base/internal'
+import type { Boundary } from '@base-kv/base'
 
 /** One store's view of one range. */
 export interface RangeReport {

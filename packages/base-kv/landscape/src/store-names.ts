@@ -1,5 +1,5 @@
 /** People refer to a store by the name of its node. This file translates in both directions. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 
 type Text = string | null | undefined
 

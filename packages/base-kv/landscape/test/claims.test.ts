@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
-import { type Boundary, contains } from '@base-kv/base/internal'
+import { type Boundary, contains } from '@base-kv/base'
 import * as fc from 'fast-check'
-import { layClaims, pieceOf } from '../src/internal.ts'
+import { layClaims, pieceOf } from '../src/index.ts'
 
 const key = (text: string | null): Uint8Array | null => (text === null ? null : Buffer.from(text))
 const claim = (name: string, start: string | null, end: string | null) => ({

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { hostId, logIndex, rangeId, storeId, term } from '@base-kv/base/internal'
+import { hostId, logIndex, rangeId, storeId, term } from '@base-kv/base'
 import {
   effectiveRoute,
   isWhole,
@@ -7,7 +7,7 @@ import {
   type RangeDescriptor,
   type RangeState,
   type StoreDescriptor,
-} from '../src/internal.ts'
+} from '../src/index.ts'
 
 interface Told {
   id: bigint

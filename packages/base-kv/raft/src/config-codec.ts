@@ -2,7 +2,7 @@
  * Configuration encoding: a version byte, then four lists. Each list is a count byte and, per member, a 16-byte store
  * ID and an 8-byte big-endian replica ID. The encoding is canonical, so configurations can be compared as bytes.
  */
-import { assert, replicaId, storeIdFromBytes, storeIdToBytes } from '@base-kv/base/internal'
+import { assert, replicaId, storeIdFromBytes, storeIdToBytes } from '@base-kv/base'
 import { configMembersMax, wellFormed } from './config.ts'
 import type { Config, Member } from './types.ts'
 

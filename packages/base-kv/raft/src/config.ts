@@ -2,7 +2,7 @@
  * Membership configurations. A configuration takes effect when its entry is appended, not when it commits. A change of
  * voters goes through joint consensus, which needs a majority of both halves (the old and the new voters).
  */
-import type { ReplicaId, StoreId } from '@base-kv/base/internal'
+import type { ReplicaId, StoreId } from '@base-kv/base'
 import { newReplicaId } from './generation.ts'
 import type { Config, Member } from './types.ts'
 

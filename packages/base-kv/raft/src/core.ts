@@ -2,7 +2,7 @@
  * The state of one Raft replica. Leader-only state lives in `leading`, which exists exactly while the role is leader,
  * so nothing carries over from one leadership to the next. Inputs only update fields; ready.ts derives the output.
  */
-import { assert, PauseDetector, type LogIndex, type Random, type StoreId, type Term } from '@base-kv/base/internal'
+import { assert, PauseDetector, type LogIndex, type Random, type StoreId, type Term } from '@base-kv/base'
 import type { CatchUpPace } from './catch-up-pace.ts'
 import { isVoter } from './config.ts'
 import { LogView } from './log-view.ts'

@@ -8,7 +8,7 @@
  *
  * On slow disks an election outlasts the election timeout, so no replica starts another while it waits for a sync.
  */
-import type { StoreId } from '@base-kv/base/internal'
+import type { StoreId } from '@base-kv/base'
 import { isVoter, sameMember } from './config.ts'
 import { type Core, syncTimeMs } from './core.ts'
 import { mayHaveRival, outranks } from './lost-leader.ts'

@@ -2,7 +2,7 @@
  * Handles messages from the current term's leader. The log is frozen during a snapshot pull, because installing the
  * snapshot would discard entries acknowledged in the meantime.
  */
-import { assert, KvError } from '@base-kv/base/internal'
+import { assert, KvError } from '@base-kv/base'
 import { decodeConfig } from './config-codec.ts'
 import { wellFormed } from './config.ts'
 import type { Core } from './core.ts'

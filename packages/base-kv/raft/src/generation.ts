@@ -5,7 +5,7 @@
  * replicas, so log indexes can be reused. Each recovery starts a new generation to keep replica IDs unique. Every
  * member of a configuration belongs to the latest generation or to the one that a recovery just ended.
  */
-import { assert, type ReplicaId } from '@base-kv/base/internal'
+import { assert, type ReplicaId } from '@base-kv/base'
 import type { Config } from './types.ts'
 
 const GENERATION = 2 ** 42

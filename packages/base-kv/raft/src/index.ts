@@ -1,11 +1,21 @@
-/** The released API of this package. The list does not grow. */
-// prettier-ignore
+/** Raft as a pure state machine. Start with types.ts, then raft.ts, core.ts and step.ts. */
+export { decodeConfig, encodeConfig } from './config-codec.ts'
 export {
-  addedAt, canRenew, type ChangeResult, checkOptions, type Config, configMembers, configMembersMax, configVoters,
-  decodeConfig, defaultRaftOptions, emptyConfig, encodeConfig, type Entry, EntryType, generationOf,
-  type HardState, hasMember, initialConfig, isJoint, isVoter, jointValue, jointVoteResult, type LogReader, majorityOf,
-  majorityValue, type Member, memberOf, type Message, MessageType, type Progress, type ProposeResult,
-  type RaftOptions, type RaftStart, type RaftStatus, type ReadResult, type Ready, replicaIdOf, type Role, sameMember,
-  type SnapshotMeta, type TransferResult, voteResult, type VoteResult, wellFormed,
-} from './internal.ts'
-export { createRaft, type RaftMachine } from './released.ts'
+  configMembers,
+  configMembersMax,
+  configVoters,
+  emptyConfig,
+  hasMember,
+  initialConfig,
+  isJoint,
+  isVoter,
+  memberOf,
+  sameMember,
+  wellFormed,
+} from './config.ts'
+export { syncTimeMs } from './core.ts'
+export { addedAt, canRenew, generationOf, replicaIdOf } from './generation.ts'
+export { checkOptions, defaultRaftOptions } from './options.ts'
+export { jointValue, jointVoteResult, majorityOf, majorityValue, voteResult, type VoteResult } from './quorum.ts'
+export { createRaft } from './raft.ts'
+export * from './types.ts'

@@ -2,7 +2,7 @@
  * The core's view of the log. Recent entries are cached; older ones come from the `LogReader`. Term boundaries and
  * configurations are indexed in memory, so the core never scans. persistence.ts tracks what is durable.
  */
-import { assert, type LogIndex, SlidingList, type Term } from '@base-kv/base/internal'
+import { assert, type LogIndex, SlidingList, type Term } from '@base-kv/base'
 import { decodeConfig } from './config-codec.ts'
 import { type Config, type Entry, EntryType, type LogReader, type SnapshotMeta } from './types.ts'
 

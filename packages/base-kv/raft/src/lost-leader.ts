@@ -7,7 +7,7 @@
  * The followers get the report at almost the same time, so random delays would have to be long to separate them. Instead each
  * pre-vote carries a rank, and a pre-candidate gives way to a higher one. If that elects no leader, the election timer does.
  */
-import type { StoreId } from '@base-kv/base/internal'
+import type { StoreId } from '@base-kv/base'
 import { configVoters } from './config.ts'
 import type { Core } from './core.ts'
 import { wakeUp } from './hibernation.ts'

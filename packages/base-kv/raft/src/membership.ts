@@ -3,7 +3,7 @@
  * term. Otherwise leaders of successive terms could make different changes and reach disjoint quorums. Once a joint
  * configuration commits, the current leader appends the entry that leaves it.
  */
-import type { StoreId, Term } from '@base-kv/base/internal'
+import type { StoreId, Term } from '@base-kv/base'
 import { encodeConfig } from './config-codec.ts'
 import { changeTo, isJoint, isVoter, leaveJoint, memberOf } from './config.ts'
 import type { Core, LeaderState } from './core.ts'

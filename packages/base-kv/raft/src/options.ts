@@ -1,4 +1,4 @@
-import { assert, limits } from '@base-kv/base/internal'
+import { assert, limits } from '@base-kv/base'
 import type { RaftOptions } from './types.ts'
 
 export const defaultRaftOptions: Required<Omit<RaftOptions, 'silenceFactor' | 'isLowOnSpace'>> = {

@@ -5,7 +5,7 @@
  * replacements durable. A truncation therefore lowers `last` of every write in flight, and a completion raises `stable`
  * only that far. This avoids the ABA problem without comparing terms.
  */
-import { assert } from '@base-kv/base/internal'
+import { assert } from '@base-kv/base'
 import type { Member } from './types.ts'
 
 interface Write {

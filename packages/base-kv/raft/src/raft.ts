@@ -2,7 +2,7 @@
  * Implements `RaftMachine` (types.ts). core.ts holds the state, step.ts handles messages, and ready.ts builds `Ready`
  * batches.
  */
-import { assert, limits, type LogIndex, type Random, type StoreId, type Term } from '@base-kv/base/internal'
+import { assert, limits, type LogIndex, type Random, type StoreId, type Term } from '@base-kv/base'
 import { Core } from './core.ts'
 import { campaign, onVotePersisted, tallyPreVotes } from './election.ts'
 import { installSnapshot } from './follower.ts'

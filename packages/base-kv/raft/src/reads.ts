@@ -6,7 +6,7 @@
  * Waiting reads share one round; reads that arrive while it is in flight share the next. A new leader holds reads until
  * it has committed an entry of its own term, because its commit index may be stale before that.
  */
-import type { LogIndex } from '@base-kv/base/internal'
+import type { LogIndex } from '@base-kv/base'
 import { hasMember } from './config.ts'
 import type { Core, LeaderState } from './core.ts'
 import type { PeerProgress } from './progress.ts'

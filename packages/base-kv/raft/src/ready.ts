@@ -2,7 +2,7 @@
  * Builds `Ready` batches. The commit index, confirmed reads and outgoing appends are computed once per batch instead of
  * once per input.
  */
-import type { LogIndex, Term } from '@base-kv/base/internal'
+import type { LogIndex, Term } from '@base-kv/base'
 import type { Core, LeaderState, Outbox } from './core.ts'
 import { advanceCommit, isRemovalCommitted } from './membership.ts'
 import { confirmReads, startReadRound } from './reads.ts'

@@ -2,7 +2,7 @@
  * Role transitions. A pre-candidate polls the voters without raising its term. A candidate requests votes in a new
  * term, and counts its own only once it is durable.
  */
-import { type LogIndex, type StoreId, type Term } from '@base-kv/base/internal'
+import { type LogIndex, type StoreId, type Term } from '@base-kv/base'
 import { CatchUpPace } from './catch-up-pace.ts'
 import { configMembers, configVoters, hasMember, isVoter, sameMember } from './config.ts'
 import type { Core, LeaderState } from './core.ts'

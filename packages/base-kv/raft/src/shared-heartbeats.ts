@@ -7,7 +7,7 @@
  * or a hibernating follower, makes the follower refuse it, and the leader returns to ordinary heartbeats. Reads and leases
  * never depend on one.
  */
-import type { LogIndex, StoreId, Term } from '@base-kv/base/internal'
+import type { LogIndex, StoreId, Term } from '@base-kv/base'
 import { sameMember } from './config.ts'
 import type { Core, LeaderState } from './core.ts'
 import { learnFromHeartbeat } from './follower.ts'

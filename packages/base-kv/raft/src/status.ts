@@ -1,4 +1,4 @@
-import type { LogIndex, StoreId, Term } from '@base-kv/base/internal'
+import type { LogIndex, StoreId, Term } from '@base-kv/base'
 import type { Core } from './core.ts'
 import type { Progress, RaftStatus } from './types.ts'
 

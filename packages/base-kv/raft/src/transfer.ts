@@ -3,7 +3,7 @@
  * Voters ignore the lease in that election, so lease reads stop when the transfer starts. Once timeoutNow is sent they
  * stay off for the rest of the term, because it can be delayed arbitrarily.
  */
-import type { StoreId } from '@base-kv/base/internal'
+import type { StoreId } from '@base-kv/base'
 import { isJoint } from './config.ts'
 import type { Core, LeaderState } from './core.ts'
 import type { PeerProgress } from './progress.ts'

@@ -2,7 +2,7 @@
  * Inputs and outputs of the Raft core. The core never reads a clock: inputs carry `nowMs`, the local monotonic time.
  * "The driver" is the caller that performs I/O.
  */
-import type { LogIndex, ReplicaId, StoreId, Term } from '@base-kv/base/internal'
+import type { LogIndex, ReplicaId, StoreId, Term } from '@base-kv/base'
 
 /**
  * A member of a Raft group. A store holds at most one replica per range. `replica` derives from the index of the

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { parseScript } from '@base-kv/test-kit/internal'
+import { parseScript } from '@base-kv/test-kit'
 import { Cluster } from './cluster.ts'
 
 /** Node 3 returns after missing 100 entries of 100 kB, which node 1 committed at one per 50 ms. */

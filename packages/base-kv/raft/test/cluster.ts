@@ -1,7 +1,7 @@
 /**
  * Interprets the scripts in testdata, with manual message delivery and a manual clock. Its README lists the commands.
  */
-import { assert, type LogIndex, type Term } from '@base-kv/base/internal'
+import { assert, type LogIndex, type Term } from '@base-kv/base'
 import {
   type Config,
   defaultRaftOptions,
@@ -13,8 +13,8 @@ import {
   type Message,
   MessageType,
   type RaftOptions,
-} from '@base-kv/raft/internal'
-import type { ScriptCommand } from '@base-kv/test-kit/internal'
+} from '@base-kv/raft'
+import type { ScriptCommand } from '@base-kv/test-kit'
 import { Shell } from './shell.ts'
 import { configText, memberFrom, memberText, messageText, numberOf, store, typeName } from './words.ts'
 

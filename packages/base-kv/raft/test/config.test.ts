@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import * as fc from 'fast-check'
-import { replicaId, type ReplicaId, type StoreId } from '@base-kv/base/internal'
+import { replicaId, type ReplicaId, type StoreId } from '@base-kv/base'
 import {
   type Config,
   configMembers,
@@ -14,7 +14,7 @@ import {
   isVoter,
   memberOf,
   wellFormed,
-} from '@base-kv/raft/internal'
+} from '@base-kv/raft'
 import { changeTo, leaveJoint } from '../src/config.ts'
 import { store } from './words.ts'
 

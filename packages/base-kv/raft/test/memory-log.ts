@@ -1,5 +1,5 @@
-import { assert, type LogIndex, type Term } from '@base-kv/base/internal'
-import type { Entry, LogReader, SnapshotMeta } from '@base-kv/raft/internal'
+import { assert, type LogIndex, type Term } from '@base-kv/base'
+import type { Entry, LogReader, SnapshotMeta } from '@base-kv/raft'
 
 /** An in-memory log that throws when a missing entry is read. */
 export class MemoryLog implements LogReader {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import * as fc from 'fast-check'
-import { jointValue, jointVoteResult, majorityValue, voteResult } from '@base-kv/raft/internal'
+import { jointValue, jointVoteResult, majorityValue, voteResult } from '@base-kv/raft'
 
 // The models define a quorum by trying every subset of voters, not by sorting or counting.
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { checkScript } from '@base-kv/test-kit/internal'
+import { checkScript } from '@base-kv/test-kit'
 import { Cluster } from './cluster.ts'
 
 const folder = join(import.meta.dirname, 'testdata')

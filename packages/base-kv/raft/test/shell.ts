@@ -1,7 +1,7 @@
 /**
  * A minimal driver for scripts. It follows the contract in types.ts, can delay disk writes, and reports events as text.
  */
-import { type LogIndex, type Random, type Term } from '@base-kv/base/internal'
+import { type LogIndex, type Random, type Term } from '@base-kv/base'
 import {
   type Config,
   createRaft,
@@ -12,7 +12,7 @@ import {
   type RaftOptions,
   type Ready,
   type SnapshotMeta,
-} from '@base-kv/raft/internal'
+} from '@base-kv/raft'
 import { MemoryLog } from './memory-log.ts'
 import { configText, entriesText, memberText } from './words.ts'
 

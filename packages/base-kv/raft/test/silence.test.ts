@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { parseScript } from '@base-kv/test-kit/internal'
+import { parseScript } from '@base-kv/test-kit'
 import { Cluster } from './cluster.ts'
 
 /** Who leads, after the leader has been partitioned for `ms`. */

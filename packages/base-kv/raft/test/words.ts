@@ -1,5 +1,5 @@
 /** How scripts print and name things: a store is a number, a member `2@7` is replica 7 on store 2 (`2` for replica 1). */
-import { replicaId, type StoreId, storeId } from '@base-kv/base/internal'
+import { replicaId, type StoreId, storeId } from '@base-kv/base'
 import {
   type Config,
   decodeConfig,
@@ -9,7 +9,7 @@ import {
   type Member,
   type Message,
   MessageType,
-} from '@base-kv/raft/internal'
+} from '@base-kv/raft'
 
 export const store = (number: number): StoreId =>
   storeId(`${String(number).padStart(8, '0')}-0000-4000-8000-000000000000`)

@@ -1,7 +1,7 @@
 /** Builds a replica's descriptor from its Raft status and replicated state. */
-import type { LogIndex, RangeId, StoreId } from '@base-kv/base/internal'
-import type { ClusterConfig, Failover, ReplicaDescriptor, RangeRole, SplitHint } from '@base-kv/landscape/internal'
-import type { Config, Member, RaftStatus } from '@base-kv/raft/internal'
+import type { LogIndex, RangeId, StoreId } from '@base-kv/base'
+import type { ClusterConfig, Failover, ReplicaDescriptor, RangeRole, SplitHint } from '@base-kv/landscape'
+import type { Config, Member, RaftStatus } from '@base-kv/raft'
 import type { ReplicatedState } from './range-state.ts'
 import type { Lags } from './replica-lag.ts'
 

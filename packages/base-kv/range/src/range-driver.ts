@@ -2,7 +2,7 @@
  * The store's side of a replica: it delivers messages and ticks, runs Ready cycles and closes the replica.
  * No call waits for the disk, the network or another range; slow work completes by scheduling another cycle.
  */
-import type { LogIndex, StoreId, Term } from '@base-kv/base/internal'
+import type { LogIndex, StoreId, Term } from '@base-kv/base'
 import {
   type Config,
   type Entry,
@@ -11,7 +11,7 @@ import {
   type Message,
   MessageType,
   sameMember,
-} from '@base-kv/raft/internal'
+} from '@base-kv/raft'
 import type { ReplicaCheck } from './check/replica-check.ts'
 import { Heartbeats } from './cycle/heartbeats.ts'
 import type { Writes } from './cycle/ready-cycle.ts'

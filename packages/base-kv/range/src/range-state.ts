@@ -8,9 +8,9 @@
  *
  * Above feature level 1 the record is prefixed with: version u8 = 3, level u8, floor u64.
  */
-import { type Boundary, KvError, wholeKeySpace } from '@base-kv/base/internal'
-import { FIRST_LEVEL, LATEST_LEVEL, type RangeState, type RangeVersion } from '@base-kv/landscape/internal'
-import { type Config, decodeConfig, encodeConfig } from '@base-kv/raft/internal'
+import { type Boundary, KvError, wholeKeySpace } from '@base-kv/base'
+import { FIRST_LEVEL, LATEST_LEVEL, type RangeState, type RangeVersion } from '@base-kv/landscape'
+import { type Config, decodeConfig, encodeConfig } from '@base-kv/raft'
 import { decodeMergeTask, encodeMergeTask, type MergeTask } from './merge/merge-task.ts'
 import { otherFormat } from './format/unsupported-format.ts'
 import { decodeRepair, encodeRepair, type PendingRepair } from './membership/repair.ts'

@@ -7,15 +7,14 @@
  *
  * The parts share a `ReplicaContext` and reach the store through `RangeDeps`.
  */
-import type { Boundary, LogIndex, RangeId, StoreId } from '@base-kv/base/internal'
-import { FIRST_LEVEL, type RangeVersion, type ReplicaDescriptor } from '@base-kv/landscape/internal'
-import type { Member } from '@base-kv/raft/internal'
-import type { FoundRange } from '@base-kv/storage/internal'
+import type { Boundary, LogIndex, RangeId, StoreId } from '@base-kv/base'
+import { FIRST_LEVEL, type RangeVersion, type ReplicaDescriptor } from '@base-kv/landscape'
+import type { Member } from '@base-kv/raft'
+import type { FoundRange } from '@base-kv/storage'
 import { replicaDescriptor } from './descriptor.ts'
 import type { Command } from './log/command-batch.ts'
 import { validateRequestId, type RequestId } from './log/request-id.ts'
 import { RangeAdmin } from './range-admin.ts'
-import { RangeAliases } from './range-aliases.ts'
 import { RangeDriver } from './range-driver.ts'
 import type { ReadConsistency } from './read/read-path.ts'
 import type { ReadCallback } from './read/read-queue.ts'
@@ -28,7 +27,7 @@ import type { Done } from './write/proposals.ts'
 
 export type RangeDeps = ReplicaHost<Range>
 
-export class Range extends RangeAliases {
+export class Range {
   readonly id: RangeId
   readonly self: Member
   readonly admin: RangeAdmin
@@ -38,7 +37,6 @@ export class Range extends RangeAliases {
 
   /** @throws KvError Corrupt if the stored log or state cannot be read */
   constructor(found: FoundRange, options: RangeOptions, deps: RangeDeps) {
-    super()
     this.id = found.range
     this.#context = new ReplicaContext(found, options, deps, this)
     this.self = this.#context.self

@@ -1,7 +1,7 @@
 /** Why a replica does not do what it is asked: each certainly applied nothing. */
-import { KvError, type RangeId, shortRangeId, type StoreId } from '@base-kv/base/internal'
-import { formatVersion, type RangeState, type RangeVersion, storeLabel } from '@base-kv/landscape/internal'
-import type { TransferResult } from '@base-kv/raft/internal'
+import { KvError, type RangeId, shortRangeId, type StoreId } from '@base-kv/base'
+import { formatVersion, type RangeState, type RangeVersion, storeLabel } from '@base-kv/landscape'
+import type { TransferResult } from '@base-kv/raft'
 
 interface Replica {
   readonly id: RangeId

@@ -1,5 +1,5 @@
 /** The state that all parts of one replica share: its Raft core, state machine, proposal queue and host. */
-import { KvError, type Log, type RangeId, type StoreId } from '@base-kv/base/internal'
+import { KvError, type Log, type RangeId, type StoreId } from '@base-kv/base'
 import {
   createRaft,
   type LogReader,
@@ -7,8 +7,8 @@ import {
   type RaftMachine,
   type RaftOptions,
   type RaftStatus,
-} from '@base-kv/raft/internal'
-import type { FoundRange, Storage } from '@base-kv/storage/internal'
+} from '@base-kv/raft'
+import type { FoundRange, Storage } from '@base-kv/storage'
 import { StateMachine } from './apply/state-machine.ts'
 import type { CompactionOptions } from './log/compaction.ts'
 import type { ReplicatedState } from './range-state.ts'

@@ -2,9 +2,9 @@
  * What a replica needs from the store that hosts it; `RangeHost` in @base-kv/store is the implementation.
  * `R` is the object by which the store knows the replica. The parts of a replica only pass it back.
  */
-import type { Boundary, Clock, HostId, Log, Random, RangeId, StoreId } from '@base-kv/base/internal'
-import type { Member, Message } from '@base-kv/raft/internal'
-import type { FoundRange, ReadQueueStatus, Storage } from '@base-kv/storage/internal'
+import type { Boundary, Clock, HostId, Log, Random, RangeId, StoreId } from '@base-kv/base'
+import type { Member, Message } from '@base-kv/raft'
+import type { FoundRange, ReadQueueStatus, Storage } from '@base-kv/storage'
 import type { Coprocessor } from './apply/coprocessor.ts'
 import type { Mergee } from './apply/state-machine.ts'
 import type { ReplicaReport } from './check/replica-verdict.ts'

@@ -5,8 +5,8 @@
  * Indexes are sampled on ticks, so appends cost nothing extra. Results are rounded down to powers of two, and to 0 below
  * the limits of `impairmentLimits`, so that they change rarely and gossip can publish each change.
  */
-import { impairmentLimits, type MemberLag } from '@base-kv/landscape/internal'
-import { type Message, MessageType, type RaftStatus } from '@base-kv/raft/internal'
+import { impairmentLimits, type MemberLag } from '@base-kv/landscape'
+import { type Message, MessageType, type RaftStatus } from '@base-kv/raft'
 import type { ReplicaContext } from './replica-context.ts'
 
 const SAMPLE_MS = 250

@@ -5,7 +5,7 @@
  * Only an applied command counts as progress. An election and its empty entry do not, so leaders that replace each other
  * without serving a write stay stalled.
  */
-import { impairmentLimits } from '@base-kv/landscape/internal'
+import { impairmentLimits } from '@base-kv/landscape'
 import type { ReplicaContext } from './replica-context.ts'
 import { usualSyncMs } from './sync-time.ts'
 

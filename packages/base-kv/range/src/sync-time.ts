@@ -1,7 +1,7 @@
 /** How long a store's disk takes to sync. Everything that judges the disk takes its figures from here. */
-import { impairmentLimits } from '@base-kv/landscape/internal'
-import { syncTimeMs } from '@base-kv/raft/internal'
-import type { ReadQueueStatus, Storage } from '@base-kv/storage/internal'
+import { impairmentLimits } from '@base-kv/landscape'
+import { syncTimeMs } from '@base-kv/raft'
+import type { ReadQueueStatus, Storage } from '@base-kv/storage'
 
 export interface DiskUsers {
   readonly storage: Storage

@@ -1,4 +1,4 @@
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 
 /**
  * Crashes the process with `thrown` from a microtask. Throwing directly could interrupt a caller's work halfway, or be

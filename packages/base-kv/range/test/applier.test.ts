@@ -1,7 +1,7 @@
 /** The apply loop, with a stub state machine. */
 import { expect, test } from '@jest/globals'
-import { type LogIndex, logIndex, rangeId, replicaId, storeIdFromBytes, term } from '@base-kv/base/internal'
-import { type Entry, EntryType, type LogReader } from '@base-kv/raft/internal'
+import { type LogIndex, logIndex, rangeId, replicaId, storeIdFromBytes, term } from '@base-kv/base'
+import { type Entry, EntryType, type LogReader } from '@base-kv/raft'
 import { Applier } from '../src/apply/applier.ts'
 
 const log: LogReader = {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
-import { logIndex, term } from '@base-kv/base/internal'
-import { type Entry, EntryType, type LogReader } from '@base-kv/raft/internal'
+import { logIndex, term } from '@base-kv/base'
+import { type Entry, EntryType, type LogReader } from '@base-kv/raft'
 import { ApplyQueue } from '../src/apply/apply-queue.ts'
 
 const entry = (index: number): Entry => ({

@@ -7,7 +7,7 @@ import {
   decodeCommands,
   encodeCommands,
   type RequestId,
-} from '@base-kv/range/internal'
+} from '@base-kv/range'
 
 const client = fc.integer({ min: 0, max: 3 }).map((n) => String.fromCharCode(n, 255 - n, 128, 0).repeat(4) as ClientId)
 const requestId: fc.Arbitrary<RequestId> = fc.record({

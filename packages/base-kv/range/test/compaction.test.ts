@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
-import { limits, logIndex, rangeId } from '@base-kv/base/internal'
-import type { Progress, RaftStatus } from '@base-kv/raft/internal'
-import { compactLog } from '../src/internal.ts'
+import { limits, logIndex, rangeId } from '@base-kv/base'
+import type { Progress, RaftStatus } from '@base-kv/raft'
+import { compactLog } from '../src/index.ts'
 import { compactionIndex, defaultCompactionOptions, type LogShape } from '../src/log/compaction.ts'
 
 const options = { ...defaultCompactionOptions, logEntriesSoft: 100, logBytesSoft: 1_000, patienceMs: 10_000 }

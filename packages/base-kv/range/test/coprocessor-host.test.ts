@@ -1,7 +1,7 @@
 /** What a coprocessor cannot do, and what becomes of one that tries. */
 import { describe, expect, test } from '@jest/globals'
-import { type Boundary, KvError, limits, logIndex } from '@base-kv/base/internal'
-import type { Pair, RangeData } from '@base-kv/storage/internal'
+import { type Boundary, KvError, limits, logIndex } from '@base-kv/base'
+import type { Pair, RangeData } from '@base-kv/storage'
 import type { CommitHook, Coprocessor, RangeWriter, ResetRange } from '../src/apply/coprocessor.ts'
 import { CoprocessorHost } from '../src/apply/coprocessor-host.ts'
 

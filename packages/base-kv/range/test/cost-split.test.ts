@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
-import { HINT_WINDOW_MS } from '@base-kv/landscape/internal'
-import { seededRandom } from '@base-kv/test-kit/internal'
+import { HINT_WINDOW_MS } from '@base-kv/landscape'
+import { seededRandom } from '@base-kv/test-kit'
 import { CostSplit } from '../src/load/cost-split.ts'
 import type { RequestUsage } from '../src/load/request-usage.ts'
 

@@ -1,8 +1,8 @@
 /** Fuzzes the decoders of log entries, snapshots and messages between ranges. */
 import { expect, test } from '@jest/globals'
-import { logIndex, rangeId, replicaId, storeId, term } from '@base-kv/base/internal'
-import { initialConfig } from '@base-kv/raft/internal'
-import { fuzz } from '@base-kv/test-kit/internal'
+import { logIndex, rangeId, replicaId, storeId, term } from '@base-kv/base'
+import { initialConfig } from '@base-kv/raft'
+import { fuzz } from '@base-kv/test-kit'
 import { decodeCommands, encodeCommands, RangeCommand } from '../src/log/command-batch.ts'
 import { decodeMergeMessage, encodeMergeMessage, MergeMessageKind } from '../src/merge/merge-message.ts'
 import {

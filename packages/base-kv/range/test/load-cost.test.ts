@@ -1,9 +1,9 @@
 /** The cost that a replica reports for its requests, and the split key that it derives from it. */
 import { describe, expect, test } from '@jest/globals'
-import { compareKeys } from '@base-kv/base/internal'
-import type { SplitHint } from '@base-kv/landscape/internal'
-import { type Key, keyText, type RangeData } from '@base-kv/storage/internal'
-import { seededRandom } from '@base-kv/test-kit/internal'
+import { compareKeys } from '@base-kv/base'
+import type { SplitHint } from '@base-kv/landscape'
+import { type Key, keyText, type RangeData } from '@base-kv/storage'
+import { seededRandom } from '@base-kv/test-kit'
 import type { RangeReader, RangeWriter } from '../src/apply/coprocessor.ts'
 import { RequestUsage } from '../src/load/request-usage.ts'
 import { CoprocessorHost } from '../src/apply/coprocessor-host.ts'

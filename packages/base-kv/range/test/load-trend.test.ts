@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { seededRandom } from '@base-kv/test-kit/internal'
+import { seededRandom } from '@base-kv/test-kit'
 import { LoadWindow } from '../src/load/load-window.ts'
 
 /** The load that a range reports after ten seconds of writes. */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
-import { compareKeys } from '@base-kv/base/internal'
-import { HINT_WINDOW_MS } from '@base-kv/landscape/internal'
+import { compareKeys } from '@base-kv/base'
+import { HINT_WINDOW_MS } from '@base-kv/landscape'
 import { LoadWindow } from '../src/load/load-window.ts'
 
 /** A seeded generator: mulberry32. */

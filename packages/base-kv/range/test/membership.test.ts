@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
-import { KvError, logIndex, rangeId, replicaId, silentLog, storeId } from '@base-kv/base/internal'
-import { initialConfig } from '@base-kv/raft/internal'
+import { KvError, logIndex, rangeId, replicaId, silentLog, storeId } from '@base-kv/base'
+import { initialConfig } from '@base-kv/raft'
 import { Membership } from '../src/membership/membership.ts'
 import type { Done } from '../src/write/proposals.ts'
 import { firstState } from '../src/range-state.ts'

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
-import { logIndex, rangeId, silentLog, storeId, type Term } from '@base-kv/base/internal'
-import { initialConfig, type RaftMachine } from '@base-kv/raft/internal'
+import { logIndex, rangeId, silentLog, storeId, type Term } from '@base-kv/base'
+import { initialConfig, type RaftMachine } from '@base-kv/raft'
 import { RangeCommand } from '../src/log/command-batch.ts'
 import type { MergeMessage } from '../src/merge/merge-message.ts'
 import { MergeMessageKind } from '../src/merge/merge-message.ts'

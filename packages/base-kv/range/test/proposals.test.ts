@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals'
-import { type KvError, limits, logIndex, term } from '@base-kv/base/internal'
+import { type KvError, limits, logIndex, term } from '@base-kv/base'
 import { Proposals } from '../src/write/proposals.ts'
 
 const body = Uint8Array.of(1)

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
-import { logIndex, rangeId, term } from '@base-kv/base/internal'
-import { initialConfig } from '@base-kv/raft/internal'
+import { logIndex, rangeId, term } from '@base-kv/base'
+import { initialConfig } from '@base-kv/raft'
 import { changeRange } from '../src/change/range-change.ts'
 import { firstState } from '../src/range-state.ts'
 

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
-import type { LogIndex } from '@base-kv/base/internal'
-import { retainedBytes } from '@base-kv/test-kit/internal'
+import type { LogIndex } from '@base-kv/base'
+import { retainedBytes } from '@base-kv/test-kit'
 import { Reads } from '../src/read/read-queue.ts'
 
 const callback = (): void => {}

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
-import { logIndex, storeId, type Term } from '@base-kv/base/internal'
-import { type Entry, EntryType, initialConfig, type LogReader } from '@base-kv/raft/internal'
+import { logIndex, storeId, type Term } from '@base-kv/base'
+import { type Entry, EntryType, initialConfig, type LogReader } from '@base-kv/raft'
 import { encodeCommands, RangeCommand } from '../src/log/command-batch.ts'
 import { firstState } from '../src/range-state.ts'
 import { takesBack } from '../src/change/recovery-plan.ts'

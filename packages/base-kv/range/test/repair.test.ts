@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
-import { KvError, logIndex, replicaId, type StoreId, storeId } from '@base-kv/base/internal'
-import { type Config, initialConfig, type Member, type Progress, type RaftStatus } from '@base-kv/raft/internal'
+import { KvError, logIndex, replicaId, type StoreId, storeId } from '@base-kv/base'
+import { type Config, initialConfig, type Member, type Progress, type RaftStatus } from '@base-kv/raft'
 import { decodeRepair, encodeRepair, othersDecide, type PendingRepair, RepairWatch } from '../src/membership/repair.ts'
 import { decodeState, encodeState, firstState } from '../src/range-state.ts'
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
-import { logIndex, replicaId, type StoreId, storeId } from '@base-kv/base/internal'
-import { type ChangeResult, type Member, type RaftStatus, type Role } from '@base-kv/raft/internal'
+import { logIndex, replicaId, type StoreId, storeId } from '@base-kv/base'
+import { type ChangeResult, type Member, type RaftStatus, type Role } from '@base-kv/raft'
 import {
   changeReplicas,
   NewReplicaFailed,

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
-import { logIndex, replicaId, storeId } from '@base-kv/base/internal'
-import { emptyConfig, type Member } from '@base-kv/raft/internal'
+import { logIndex, replicaId, storeId } from '@base-kv/base'
+import { emptyConfig, type Member } from '@base-kv/raft'
 import { corruptDigest, decodeVerdict, encodeVerdict, judge } from '../src/check/replica-verdict.ts'
 
 const member = (number: number): Member => ({

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import { describe, expect, test } from '@jest/globals'
-import { KvError, limits } from '@base-kv/base/internal'
-import type { ClientId, RequestId } from '@base-kv/range/internal'
-import type { LateValue, RangeData } from '@base-kv/storage/internal'
+import { KvError, limits } from '@base-kv/base'
+import type { ClientId, RequestId } from '@base-kv/range'
+import type { LateValue, RangeData } from '@base-kv/storage'
 import * as fc from 'fast-check'
 import { RequestTable } from '../src/apply/request-table.ts'
 

@@ -1,9 +1,9 @@
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { describe, expect, test } from '@jest/globals'
-import { KvError, logIndex, rangeId, replicaId, silentLog, storeId, term, wholeKeySpace } from '@base-kv/base/internal'
-import { initialConfig, type SnapshotMeta } from '@base-kv/raft/internal'
-import type { Installation, LoadOptions, LoadPosition, Storage } from '@base-kv/storage/internal'
+import { KvError, logIndex, rangeId, replicaId, silentLog, storeId, term, wholeKeySpace } from '@base-kv/base'
+import { initialConfig, type SnapshotMeta } from '@base-kv/raft'
+import type { Installation, LoadOptions, LoadPosition, Storage } from '@base-kv/storage'
 import { encodeState, firstState } from '../src/range-state.ts'
 import { SnapshotIn } from '../src/snapshot/snapshot-in.ts'
 import type {

@@ -2,8 +2,8 @@
  * The response side of a multiplexed stream. Batches responses into bounded frames and applies backpressure to a slow
  * reader.
  */
-import { formatSize, KvError, limits } from '@base-kv/base/internal'
-import type { BidiStream } from '@base-kv/rpc/internal'
+import { formatSize, KvError, limits } from '@base-kv/base'
+import type { BidiStream } from '@base-kv/rpc'
 import type { PausableStream, AdmissionControl } from './admission-control.ts'
 import type { ReadConsumer } from './read-admission.ts'
 

@@ -1,5 +1,5 @@
 /** Refusals by a coprocessor that the leader's gateway handles itself. Anywhere else they are ordinary errors. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 
 /** The obstacle is short-lived: the gateway parks the operation. The service calls `retryParked` when it clears. */
 export class Blocked extends KvError {

@@ -1,9 +1,9 @@
 /** Builds store and range descriptors for the paginated `Describe` RPC and for gossip. */
-import { v1 } from '@base-kv/protocol/internal'
-import type { RangeDescriptor, StoreDescriptor } from '@base-kv/landscape/internal'
-import type { CallContext } from '@base-kv/rpc/internal'
-import type { ReleasedStorage } from '@base-kv/storage/internal'
-import type { RangePlace, Store } from '@base-kv/store/internal'
+import { v1 } from '@base-kv/protocol'
+import type { RangeDescriptor, StoreDescriptor } from '@base-kv/landscape'
+import type { CallContext } from '@base-kv/rpc'
+import type { Storage } from '@base-kv/storage'
+import type { RangePlace, Store } from '@base-kv/store'
 import { describedToWire, routeToWire } from './descriptor-wire.ts'
 import { asRange, readRequest, storeOf, type StoreServiceDeps } from './store-calls.ts'
 
@@ -96,7 +96,7 @@ export function describeStores(
 
 function storeToWire(
   options: StoreServiceOptions,
-  from: { readonly store: Store; readonly storage: ReleasedStorage | undefined; readonly described: StoreDescriptor },
+  from: { readonly store: Store; readonly storage: Storage | undefined; readonly described: StoreDescriptor },
 ): v1.StoreDescriptor.$Properties {
   const { store, storage, described } = from
   return {

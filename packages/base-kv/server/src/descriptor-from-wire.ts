@@ -2,7 +2,7 @@
  * Decodes store descriptors. They may come from another release or be forged, so missing fields get defaults and
  * invalid parts are dropped.
  */
-import { hostId, logIndex, parseRangeId, parseStoreId, type RangeId, type StoreId, term } from '@base-kv/base/internal'
+import { hostId, logIndex, parseRangeId, parseStoreId, type RangeId, type StoreId, term } from '@base-kv/base'
 import {
   type ClusterConfig,
   type Leaving,
@@ -15,8 +15,8 @@ import {
   type SplitHint,
   type SplitHintType,
   type StoreDescriptor,
-} from '@base-kv/landscape/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+} from '@base-kv/landscape'
+import type { v1 } from '@base-kv/protocol'
 
 // Gossip reuses the objects of unchanged descriptors, so each is decoded only once.
 const storesRead = new WeakMap<v1.StoreDescriptor.$Properties, StoreDescriptor | null>()

@@ -1,6 +1,6 @@
 /** Encodes range descriptors. */
-import type { RangeDescriptor, ReplicaDescriptor } from '@base-kv/landscape/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import type { RangeDescriptor, ReplicaDescriptor } from '@base-kv/landscape'
+import type { v1 } from '@base-kv/protocol'
 
 /** Only the fields that routing needs. */
 export const routeToWire = (range: ReplicaDescriptor): v1.RangeDescriptor.$Properties => ({

@@ -1,5 +1,5 @@
-import type { RangeId, StoreId } from '@base-kv/base/internal'
-import type { RangeDescriptor } from '@base-kv/landscape/internal'
+import type { RangeId, StoreId } from '@base-kv/base'
+import type { RangeDescriptor } from '@base-kv/landscape'
 
 /** Finds the leaders of ranges without a local replica. The result may be stale, and is null if no leader is known. */
 export interface Directory {

@@ -1,8 +1,8 @@
 /** Executes management commands from operators and balancers on a range that this store leads. */
-import { KvError, shortRangeId, type StoreId } from '@base-kv/base/internal'
-import { type Command, formatVersion, type RangeVersion, sameVersion, storeLabel } from '@base-kv/landscape/internal'
-import type { Range, ReplicaTarget } from '@base-kv/range/internal'
-import type { Store } from '@base-kv/store/internal'
+import { KvError, shortRangeId, type StoreId } from '@base-kv/base'
+import { type Command, formatVersion, type RangeVersion, sameVersion, storeLabel } from '@base-kv/landscape'
+import type { Range, ReplicaTarget } from '@base-kv/range'
+import type { Store } from '@base-kv/store'
 import { rangeToWire } from './descriptor-wire.ts'
 import { type MergeCall, mergeRanges } from './merge-ranges.ts'
 import type { NodePeers } from './node-peers.ts'

@@ -3,7 +3,7 @@
  * times out, so they are released once their range has another leader. A former leader that still answers keeps them,
  * because after a transfer it completes or forwards them itself.
  */
-import { KvError, PendingMap, type StoreId, type Timers } from '@base-kv/base/internal'
+import { KvError, PendingMap, type StoreId, type Timers } from '@base-kv/base'
 
 const CHECK_MS = 100
 /** The consecutive checks without an answer after which a store is silent. Together they are shorter than an election. */

@@ -16,9 +16,9 @@ import {
   type StoreId,
   type Timers,
   toKvError,
-} from '@base-kv/base/internal'
-import type { Range, ReadConsistency, RequestId } from '@base-kv/range/internal'
-import type { Store } from '@base-kv/store/internal'
+} from '@base-kv/base'
+import type { Range, ReadConsistency, RequestId } from '@base-kv/range'
+import type { Store } from '@base-kv/store'
 import { Blocked, Queued, SpansRanges } from './deferrals.ts'
 import type { Directory } from './directory.ts'
 import { ForwardedRequests, LeaderReplaced } from './forwarded-requests.ts'

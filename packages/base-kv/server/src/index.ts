@@ -1,9 +1,13 @@
-/** The released API of this package. The list does not grow. */
-// prettier-ignore
-export {
-  AdmissionControl, Answers, Blocked, CONSISTENCIES, type Coordinator, type Deadline, defaultGatewayOptions,
-  describeStores, type Directory, executeCommand, forwardService, type GatewayOptions, type GatewayReply,
-  type GatewayRequest, idleAnswers, type KnownStore, NodePeers, type NodePeersOptions, type OperationCounts,
-  PEER_PROTOCOL_VERSION, SpansRanges, storeFromWire, storeService,
-} from './internal.ts'
-export { type CarriedOut, carryOut, Gateway, Intake, type OperationForwarder } from './released.ts'
+/** base-kv/server: the RPC services through which a node exposes its stores. Start with gateway.ts. */
+export * from './answers.ts'
+export { AdmissionControl } from './admission-control.ts'
+export { executeCommand } from './execute-command.ts'
+export type { Directory } from './directory.ts'
+export { describeStores } from './describe-store.ts'
+export { storeFromWire } from './descriptor-from-wire.ts'
+export { LeaderReplaced } from './forwarded-requests.ts'
+export * from './gateway.ts'
+export * from './node-peers.ts'
+export { forwardService } from './operation-stream.ts'
+export * from './store-service.ts'
+export * from './deferrals.ts'

@@ -10,12 +10,12 @@ import {
   type RangeId,
   shortRangeId,
   type StoreId,
-} from '@base-kv/base/internal'
-import { storeLabel } from '@base-kv/landscape/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { Range } from '@base-kv/range/internal'
-import type { RpcChannel } from '@base-kv/rpc/internal'
-import { sameMembers, type Store } from '@base-kv/store/internal'
+} from '@base-kv/base'
+import { storeLabel } from '@base-kv/landscape'
+import { v1 } from '@base-kv/protocol'
+import type { Range } from '@base-kv/range'
+import type { RpcChannel } from '@base-kv/rpc'
+import { sameMembers, type Store } from '@base-kv/store'
 import { configFromWire } from './descriptor-from-wire.ts'
 import { path } from './store-calls.ts'
 

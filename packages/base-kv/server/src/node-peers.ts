@@ -12,10 +12,10 @@ import {
   rangeIdToBytes,
   type StoreId,
   storeIdFromBytes,
-} from '@base-kv/base/internal'
-import type { NodeIdentity } from '@base-kv/identity/internal'
-import { storeLabel } from '@base-kv/landscape/internal'
-import { v1 } from '@base-kv/protocol/internal'
+} from '@base-kv/base'
+import type { NodeIdentity } from '@base-kv/identity'
+import { storeLabel } from '@base-kv/landscape'
+import { v1 } from '@base-kv/protocol'
 import {
   type ChannelOpener,
   openPeerLink,
@@ -24,7 +24,7 @@ import {
   type PeerLinkOptions,
   type RpcChannel,
   type TlsOptions,
-} from '@base-kv/rpc/internal'
+} from '@base-kv/rpc'
 import {
   decodeRecreation,
   encodeRecreation,
@@ -35,7 +35,7 @@ import {
   type StoreTransport,
   toProtobuf,
   unpackFrame,
-} from '@base-kv/store/internal'
+} from '@base-kv/store'
 import { FrameCounts } from './frame-counts.ts'
 import type { ForwardedWait, GatewayReply, GatewayRequest, OperationForwarder } from './gateway.ts'
 import { OperationStream } from './operation-stream.ts'

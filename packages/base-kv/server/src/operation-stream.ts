@@ -2,10 +2,10 @@
  * Forwards client operations over one bidirectional stream per peer, batched into frames and matched to replies by ID.
  * If the stream breaks, reads are retryable and writes already sent have an unknown outcome.
  */
-import { errorCodes, KvError, type KvErrorCode, limits, PendingMap, receivedReason } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { BidiHandler, ClientBidi, RpcChannel, ServiceTable } from '@base-kv/rpc/internal'
-import { clientIdFromBytes, clientIdToBytes, type RequestId } from '@base-kv/range/internal'
+import { errorCodes, KvError, type KvErrorCode, limits, PendingMap, receivedReason } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { BidiHandler, ClientBidi, RpcChannel, ServiceTable } from '@base-kv/rpc'
+import { clientIdFromBytes, clientIdToBytes, type RequestId } from '@base-kv/range'
 import { Answers } from './answers.ts'
 import { FrameCounts } from './frame-counts.ts'
 import type { ForwardedWait, Gateway, GatewayReply, GatewayRequest } from './gateway.ts'

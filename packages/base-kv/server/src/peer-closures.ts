@@ -4,8 +4,8 @@
  *
  * Only stores that have declared that they hold no leases are reported, because the followers of the others must wait for those.
  */
-import { parseStoreId, type StoreId } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import { parseStoreId, type StoreId } from '@base-kv/base'
+import type { v1 } from '@base-kv/protocol'
 
 export interface PeerClosuresDeps {
   onClosed(service: string, store: StoreId): void

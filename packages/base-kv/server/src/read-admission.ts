@@ -3,7 +3,7 @@
  * thousands of reads at once: running them all would stall the event loop past the election timeout and buffer answers
  * faster than clients take them.
  */
-import { type Clock, KvError, limits, type Timers } from '@base-kv/base/internal'
+import { type Clock, KvError, limits, type Timers } from '@base-kv/base'
 import { IdleAnswer, idleAnswers } from './deferrals.ts'
 
 /** The event loop gets to do other work once queries have read this much, or have run for this long. */

@@ -7,10 +7,10 @@ import {
   parseRangeId,
   type StoreId,
   toKvError,
-} from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { CallContext } from '@base-kv/rpc/internal'
-import { spansFromWire, type Vacancy } from '@base-kv/store/internal'
+} from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { CallContext } from '@base-kv/rpc'
+import { spansFromWire, type Vacancy } from '@base-kv/store'
 import { asStore, labelOf, readRequest, storeOf, type StoreServiceDeps } from './store-calls.ts'
 
 const CONFIRM_TIMEOUT_MS = 5_000

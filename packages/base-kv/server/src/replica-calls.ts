@@ -1,10 +1,10 @@
 /** Calls about the replica of one store, on any member of its range: Recover, Recreate, ZombieQuit, Compact, Bootstrap. */
-import { assert, KvError, shortRangeId, type StoreId, toKvError } from '@base-kv/base/internal'
-import { formatVersion, type ReplicaDescriptor } from '@base-kv/landscape/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { Range } from '@base-kv/range/internal'
-import type { ServiceTable } from '@base-kv/rpc/internal'
-import type { Store } from '@base-kv/store/internal'
+import { assert, KvError, shortRangeId, type StoreId, toKvError } from '@base-kv/base'
+import { formatVersion, type ReplicaDescriptor } from '@base-kv/landscape'
+import { v1 } from '@base-kv/protocol'
+import type { Range } from '@base-kv/range'
+import type { ServiceTable } from '@base-kv/rpc'
+import type { Store } from '@base-kv/store'
 import { recreate } from './recreate-call.ts'
 import { ReplicasElsewhere } from './replicas-elsewhere.ts'
 import {

@@ -1,7 +1,7 @@
 /** Asks the other stores for their replicas, so that a recovery leaves them the keys of which they have newer copies. */
-import { KvError, type StoreId, toKvError } from '@base-kv/base/internal'
-import { type ReplicaDescriptor, storeLabel } from '@base-kv/landscape/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { KvError, type StoreId, toKvError } from '@base-kv/base'
+import { type ReplicaDescriptor, storeLabel } from '@base-kv/landscape'
+import { v1 } from '@base-kv/protocol'
 import { storeFromWire } from './descriptor-from-wire.ts'
 import type { NodePeers } from './node-peers.ts'
 import { path } from './store-calls.ts'

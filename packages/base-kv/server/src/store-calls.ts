@@ -7,20 +7,20 @@ import {
   shortRangeId,
   type StoreId,
   toKvError,
-} from '@base-kv/base/internal'
-import { storeLabel } from '@base-kv/landscape/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { Range } from '@base-kv/range/internal'
-import type { CallContext, UnaryReply } from '@base-kv/rpc/internal'
-import type { ReleasedStorage } from '@base-kv/storage/internal'
-import type { Recreation, Store } from '@base-kv/store/internal'
+} from '@base-kv/base'
+import { storeLabel } from '@base-kv/landscape'
+import { v1 } from '@base-kv/protocol'
+import type { Range } from '@base-kv/range'
+import type { CallContext, UnaryReply } from '@base-kv/rpc'
+import type { Storage } from '@base-kv/storage'
+import type { Recreation, Store } from '@base-kv/store'
 import { rangeToWire } from './descriptor-wire.ts'
 import type { Directory } from './directory.ts'
 import type { NodePeers } from './node-peers.ts'
 
 export interface StoreServiceDeps {
   readonly stores: ReadonlyMap<string, Store>
-  readonly storages: ReadonlyMap<string, ReleasedStorage>
+  readonly storages: ReadonlyMap<string, Storage>
   readonly peers: NodePeers
   readonly directory: Directory
   /**

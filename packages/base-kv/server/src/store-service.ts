@@ -1,8 +1,8 @@
 /** The gRPC service basekv.v1.BaseKVStore: describing and managing one store of a node. */
-import { toKvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { Range } from '@base-kv/range/internal'
-import type { CallContext, ServiceTable, UnaryHandler } from '@base-kv/rpc/internal'
+import { toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { Range } from '@base-kv/range'
+import type { CallContext, ServiceTable, UnaryHandler } from '@base-kv/rpc'
 import {
   changeReplicas,
   merge,

@@ -1,8 +1,8 @@
 /** How nodes that know only one seed bootstrap a cluster, and what further nodes and further services get. */
 import { expect } from '@jest/globals'
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 import { type ClusterNode, commands, noBalancers, NodeCluster, sleep, test } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 /** Nodes that have not started. Each knows only `seed`, and expects three nodes to bootstrap. */
 function withOneSeed(count: number, seed = 'n1') {

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals'
-import { hostId, logIndex, type RangeId, storeId, term } from '@base-kv/base/internal'
-import type { RangeDescriptor } from '@base-kv/landscape/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { hostId, logIndex, type RangeId, storeId, term } from '@base-kv/base'
+import type { RangeDescriptor } from '@base-kv/landscape'
+import { v1 } from '@base-kv/protocol'
 import { describedToWire } from '../src/descriptor-wire.ts'
-import { storeFromWire } from '../src/internal.ts'
+import { storeFromWire } from '../src/index.ts'
 
 const [one, two] = [1, 2].map((n) => storeId(`00000000-0000-4000-8000-00000000000${n}`)) as [never, never]
 

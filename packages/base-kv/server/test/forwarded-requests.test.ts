@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
-import type { StoreId } from '@base-kv/base/internal'
-import { retainedBytes, VirtualTime } from '@base-kv/test-kit/internal'
+import type { StoreId } from '@base-kv/base'
+import { retainedBytes, VirtualTime } from '@base-kv/test-kit'
 import { ForwardedRequests } from '../src/forwarded-requests.ts'
 
 test('answered requests do not survive a young-generation collection', () => {

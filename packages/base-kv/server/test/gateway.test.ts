@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
-import { KvError, limits, storeId, type StoreId, type Timers } from '@base-kv/base/internal'
-import type { Done, Range } from '@base-kv/range/internal'
-import type { Store } from '@base-kv/store/internal'
+import { KvError, limits, storeId, type StoreId, type Timers } from '@base-kv/base'
+import type { Done, Range } from '@base-kv/range'
+import type { Store } from '@base-kv/store'
 import {
   Blocked,
   defaultGatewayOptions,
@@ -13,7 +13,7 @@ import {
   AdmissionControl,
   type JoinQueue,
   Queued,
-} from '../src/internal.ts'
+} from '../src/index.ts'
 
 const id = (n: number) => storeId(`00000000-0000-4000-8000-00000000000${n}`)
 const SELF = id(1)

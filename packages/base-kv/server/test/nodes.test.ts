@@ -1,10 +1,10 @@
 /** Complete nodes: the peer protocol and the administrative RPCs. */
 import { describe, expect } from '@jest/globals'
-import { storeId } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { RpcChannel } from '@base-kv/rpc/internal'
+import { storeId } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { RpcChannel } from '@base-kv/rpc'
 import { type ClusterNode, noBalancers, NodeCluster, test } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 const call = {
   put: (channel: RpcChannel, key: string, value: string) =>

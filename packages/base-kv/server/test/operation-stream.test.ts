@@ -1,10 +1,10 @@
 import { afterEach, describe, expect, test } from '@jest/globals'
-import { KvError, limits, silentLog } from '@base-kv/base/internal'
-import { clientIdFromHex, type RequestId } from '@base-kv/range/internal'
-import { type MemoryNetwork, memoryNetwork, openChannel, startRpcServer } from '@base-kv/rpc/internal'
-import { until } from '@base-kv/test-kit/internal'
-import type { Gateway, GatewayReply, GatewayRequest } from '../src/internal.ts'
-import { forwardService } from '../src/internal.ts'
+import { KvError, limits, silentLog } from '@base-kv/base'
+import { clientIdFromHex, type RequestId } from '@base-kv/range'
+import { type MemoryNetwork, memoryNetwork, openChannel, startRpcServer } from '@base-kv/rpc'
+import { until } from '@base-kv/test-kit'
+import type { Gateway, GatewayReply, GatewayRequest } from '../src/index.ts'
+import { forwardService } from '../src/index.ts'
 import { FORWARD_PATH, OperationStream } from '../src/operation-stream.ts'
 
 const request = (fields: Partial<GatewayRequest> = {}): GatewayRequest => ({

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals'
-import { KvError, logIndex, type RangeId, type StoreId, storeId, term } from '@base-kv/base/internal'
-import type { ReplicaDescriptor } from '@base-kv/landscape/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { CallContext } from '@base-kv/rpc/internal'
+import { KvError, logIndex, type RangeId, type StoreId, storeId, term } from '@base-kv/base'
+import type { ReplicaDescriptor } from '@base-kv/landscape'
+import { v1 } from '@base-kv/protocol'
+import type { CallContext } from '@base-kv/rpc'
 import { replicaCalls } from '../src/replica-calls.ts'
 import type { StoreServiceDeps } from '../src/store-calls.ts'
 

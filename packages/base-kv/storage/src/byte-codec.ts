@@ -3,7 +3,7 @@
  * values) have their own layouts in log-records.ts and value-codec.ts.
  */
 import { crc32 } from 'node:zlib'
-import { assert, KvError } from '@base-kv/base/internal'
+import { assert, KvError } from '@base-kv/base'
 
 const HEADER = 5
 

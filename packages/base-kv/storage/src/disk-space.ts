@@ -4,7 +4,7 @@
  */
 import { open, rm, stat, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
-import { diskSize, limits, type Log, type Timers } from '@base-kv/base/internal'
+import { diskSize, limits, type Log, type Timers } from '@base-kv/base'
 import type { DiskSpace } from './ports.ts'
 
 const BALLAST_BYTES = 64 * 1024 * 1024

@@ -1,5 +1,5 @@
 /** Implements `Storage` over any two engines, and orders the writes of operations that span both. */
-import { assert, killPoint, KvError, limits, type RangeId, type ReplicaId } from '@base-kv/base/internal'
+import { assert, killPoint, KvError, limits, type RangeId, type ReplicaId } from '@base-kv/base'
 import { BatchNumber, checkFormat, lostTail } from './batch-number.ts'
 import { recoverData } from './data/data-recovery.ts'
 import { dataKeys, slotRange } from './data/data-keys.ts'

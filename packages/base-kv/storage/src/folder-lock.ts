@@ -4,7 +4,7 @@
  */
 import { readdir, realpath, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { readIfThere } from './durable-file.ts'
 import type { Engine } from './engine.ts'
 import { loadLevelDb } from './level/level-library.ts'

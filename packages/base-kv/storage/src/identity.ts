@@ -1,7 +1,7 @@
 /** The identity file of a store directory. */
 import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
-import { KvError, storeId, type Clock, type StoreId } from '@base-kv/base/internal'
+import { KvError, storeId, type Clock, type StoreId } from '@base-kv/base'
 import { newerFormat } from './byte-codec.ts'
 import { readIfThere, writeDurably } from './durable-file.ts'
 import type { LogEngineName, StoreIdentity } from './ports.ts'

@@ -1,19 +1,27 @@
-/** The released API of this package. The list does not grow. */
-// prettier-ignore
-export {
-  type Applied, ballastIn, type Change, type Compacted, type DataStats, type DiskSpace, dividedKeys, durableFile,
-  emptySnapshot, type Engine, type EngineBatch, type EngineIterator, type EngineSlice, type EngineView, entriesOf,
-  type FoundRange, HAS_META, type Installation, isPlain, type IterateOptions, type Key, keyBytes,
-  type KeySpace, keyText, type LateValue, type LevelEngineOptions, type LoadOptions, type LoadPosition, type LogAppend,
-  type LogBatch, type LogEngine, type LogEngineName, type LogStats, type LogStore, type LogView, makeDirectoryDurably,
-  MemoryBudget, MemoryDisk, type MemoryDisks, memoryEngine, type Merge, metaBytes, type NewReplica, openLevelEngine,
-  type Pace, packPairs, type Pair, type PairMeta, type Pairs, PairsBatch, PairsView, type RangeIterator,
-  type RangeRecord, type RangeView, type Renewal, type RequestedEntries, type RightHalf, type Salvaged, salvageData,
-  type ScanOptions, sizeBetween, SizeSample, type SlicePart, type SnapshotLoad, type Split, type Step, type StorageDeps,
-  type StorageOptions, type StoredValue, type StoreIdentity, syncDirectory, unpackPairs, valueOf, type VersionedValue,
-  type WriteCounts, writeMeta,
-} from './internal.ts'
-// prettier-ignore
-export {
-  type DataStore, openMemoryStorage, openStorage, openStorageOver, type RangeData, type Storage, type WantedEntries,
-} from './released.ts'
+/** The Raft logs and applied data of one store. Start with ports.ts. */
+export type * from './ports.ts'
+export type * from './engine.ts'
+export type * from './log/log-port.ts'
+export type * from './data/data-port.ts'
+export { keyBytes, keyText } from './data/key-text.ts'
+export { getMany } from './data/range-view.ts'
+export { ballastIn } from './disk-space.ts'
+export { durableFile } from './durable-file.ts'
+export { readStoreId } from './identity.ts'
+export { openLevelEngine, type LevelEngineOptions } from './level-engine.ts'
+export { MemoryDisk, memoryEngine } from './memory-engine.ts'
+export { type Change, entriesOf, type Pairs, PairsBatch, PairsView, sizeBetween, valueOf } from './memory-pairs.ts'
+export { openMemoryStorage, openStorage, openStorageOver, type MemoryDisks } from './storage.ts'
+export { emptySnapshot } from './log/log-records.ts'
+export { checkLevelDb, loadLevelDb, loadLevelDbForTemporaryData } from './level/level-library.ts'
+export { installPatchedLevelDb } from './level/patched/install.ts'
+export { PoolReads, poolReads, type ReadLine, type ReadQueueStatus } from './level/pool-reads.ts'
+export * from './data/packed-pairs.ts'
+export { HAS_META, isPlain, metaBytes, type StoredValue, type VersionedValue, writeMeta } from './data/pair-meta.ts'
+export { valueOf as storedBytes } from './data/pair-meta.ts'
+export { dividedKeys, liveTables, tableName } from './raw/check-database.ts'
+export { type Salvaged, salvageData } from './salvage.ts'
+export { makeDirectoryDurably, syncDirectory } from './durable-file.ts'
+export { MemoryBudget } from './memory-budget.ts'
+export * from './data/provenance.ts'
+export { SizeSample } from './data/size-sample.ts'

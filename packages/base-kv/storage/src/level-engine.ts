@@ -1,5 +1,5 @@
 /** The engine on LevelDB, through `level`. */
-import { assert, type KvError } from '@base-kv/base/internal'
+import { assert, type KvError } from '@base-kv/base'
 import { syncDirectory } from './durable-file.ts'
 import type { Engine, EngineBatch, EngineSlice, EngineView, Pace } from './engine.ts'
 import { BatchKeys } from './level/batch-keys.ts'

@@ -2,7 +2,7 @@
  * Gives most of a node's memtable memory to its busiest store, where it saves the most compaction. LevelDB fixes a memtable's
  * limit at open but allocates it as it fills, so every store opens with the large limit, and all but the busiest are flushed early.
  */
-import { DEFAULT_MEMORY_BYTES, type MemoryShares, memoryShares } from '@base-kv/base/internal'
+import { DEFAULT_MEMORY_BYTES, type MemoryShares, memoryShares } from '@base-kv/base'
 import { openTablesMax } from './level/open-tables.ts'
 
 export interface BudgetedEngine {

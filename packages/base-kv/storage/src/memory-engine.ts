@@ -2,7 +2,7 @@
  * The engine in memory, for tests and simulations. `MemoryDisk` outlives an engine as a disk outlives a process; `crash`
  * takes it back to the newest synced write, as a power cut does.
  */
-import { assert, KvError } from '@base-kv/base/internal'
+import { assert, KvError } from '@base-kv/base'
 import type { Engine, LogBatch, LogEngine, LogView, RequestedEntries } from './engine.ts'
 import { type Change, entriesOf, type Pairs, PairsBatch, PairsView, sizeBetween, valueOf } from './memory-pairs.ts'
 

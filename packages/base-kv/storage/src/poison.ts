@@ -2,7 +2,7 @@
  * A store's fail-stop latch. After a failed append, LevelDB still acknowledges writes but loses them at the next start.
  * The first write error in either database therefore stops all acknowledgements from both, and so does a failed read.
  */
-import { KvError, systemRemedy } from '@base-kv/base/internal'
+import { KvError, systemRemedy } from '@base-kv/base'
 
 export class Poison {
   readonly #onPoison: (error: KvError) => void

@@ -7,8 +7,8 @@
  * Bytes passed in are not copied unless noted, and must not be modified afterwards. Bytes returned may share memory
  * with the store, and must not be modified either.
  */
-import type { Clock, KvError, Log, LogIndex, RangeId, ReplicaId, StoreId, Timers } from '@base-kv/base/internal'
-import type { Entry, HardState, SnapshotMeta } from '@base-kv/raft/internal'
+import type { Clock, KvError, Log, LogIndex, RangeId, ReplicaId, StoreId, Timers } from '@base-kv/base'
+import type { Entry, HardState, SnapshotMeta } from '@base-kv/raft'
 import type { MemoryBudget } from './memory-budget.ts'
 import type { Applied, DataStore, RangeRecord, SnapshotLoad } from './data/data-port.ts'
 import type { Provenance } from './data/provenance.ts'

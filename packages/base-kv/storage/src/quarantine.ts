@@ -7,7 +7,7 @@ import { mkdir, readdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
-import { KvError, type Log, type RangeId, type ReplicaId, type Timers } from '@base-kv/base/internal'
+import { KvError, type Log, type RangeId, type ReplicaId, type Timers } from '@base-kv/base'
 import type { RangeData } from './data/data-port.ts'
 
 const HOUR_MS = 3_600_000

@@ -2,7 +2,7 @@
  * Stops the store at the first read that fails with an I/O error, as a failed write does. No caller can then act on half
  * a result, and a leader whose disk cannot be read does not keep its ranges from healthy voters.
  */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import type { Engine, EngineIterator, EngineView, LogEngine } from './engine.ts'
 import type { Poison } from './poison.ts'
 

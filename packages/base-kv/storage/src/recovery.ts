@@ -2,8 +2,8 @@
  * Crash recovery across both databases. Completes or rolls back interrupted operations, and durably marks as corrupt
  * any replica whose log and data disagree, before it is reported.
  */
-import type { RangeId, ReplicaId } from '@base-kv/base/internal'
-import { generationOf } from '@base-kv/raft/internal'
+import type { RangeId, ReplicaId } from '@base-kv/base'
+import { generationOf } from '@base-kv/raft'
 import type { BufferedDataStore } from './data/data-store.ts'
 import { emptySnapshot, type InstallingRecord } from './log/log-records.ts'
 import { UNKNOWN_REPLICA } from './log/log-recovery.ts'

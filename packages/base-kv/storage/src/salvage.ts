@@ -7,7 +7,7 @@
 import { copyFile, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { compareKeys, compareStarts, KvError, rangeIdFromBytes } from '@base-kv/base/internal'
+import { compareKeys, compareStarts, KvError, rangeIdFromBytes } from '@base-kv/base'
 import type { ClassicLevel } from 'classic-level'
 import { dataKeys, SLOT_PREFIX_BYTES, slotRange } from './data/data-keys.ts'
 import { isPlain, valueOf } from './data/pair-meta.ts'

@@ -4,7 +4,7 @@
  */
 import { statfs } from 'node:fs/promises'
 import { join } from 'node:path'
-import { assert, diskSize, KvError, limits, toKvError } from '@base-kv/base/internal'
+import { assert, diskSize, KvError, limits, toKvError } from '@base-kv/base'
 import { ballastIn, DiskSpaceWatch } from './disk-space.ts'
 import { makeDirectoryDurably } from './durable-file.ts'
 import { EngineStorage, type Disk, type Engines } from './engine-storage.ts'

@@ -7,7 +7,7 @@
  */
 import { rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { quarantinePath, readIfThere, removeDurably, writeDurably } from './durable-file.ts'
 import { journalFiles } from './journal/segment.ts'
 import { mirrorOf } from './level/log-mirror.ts'

@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
-import { logIndex, type RangeId } from '@base-kv/base/internal'
-import { VirtualTime } from '@base-kv/test-kit/internal'
-import { openMemoryStorage, MemoryDisk, type RangeView, type Storage } from '../src/internal.ts'
+import { logIndex, type RangeId } from '@base-kv/base'
+import { VirtualTime } from '@base-kv/test-kit'
+import { openMemoryStorage, MemoryDisk, type RangeView, type Storage } from '../src/index.ts'
 import {
   all,
   append,

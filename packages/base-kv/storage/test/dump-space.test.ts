@@ -1,7 +1,7 @@
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
-import { replicaId } from '@base-kv/base/internal'
+import { replicaId } from '@base-kv/base'
 import { Quarantine } from '../src/quarantine.ts'
 import { deps, newReplica, open, R1, temporaryFolder } from './fixtures.ts'
 

@@ -4,7 +4,7 @@
  */
 import { randomBytes } from 'node:crypto'
 import { expect } from '@jest/globals'
-import { type Engine, type EngineView, openLevelEngine } from '../src/internal.ts'
+import { type Engine, type EngineView, openLevelEngine } from '../src/index.ts'
 import { dividedKeys, liveTables } from '../src/raw/check-database.ts'
 import { bytes, seededRandom, temporaryFolder, text } from './fixtures.ts'
 

@@ -10,7 +10,7 @@ import {
   type IterateOptions,
   type LogEngine,
   type Step,
-} from '../src/internal.ts'
+} from '../src/index.ts'
 import { bytes, temporaryFolder, text } from './fixtures.ts'
 
 type Any = Pick<Engine | LogEngine, 'get' | 'batch' | 'readView'>

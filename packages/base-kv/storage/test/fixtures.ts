@@ -14,9 +14,9 @@ import {
   type KvError,
   type RangeId,
   type Timers,
-} from '@base-kv/base/internal'
-import { EntryType, type Entry, type HardState, type SnapshotMeta } from '@base-kv/raft/internal'
-import { type MemoryDisks, openStorage } from '../src/internal.ts'
+} from '@base-kv/base'
+import { EntryType, type Entry, type HardState, type SnapshotMeta } from '@base-kv/raft'
+import { type MemoryDisks, openStorage } from '../src/index.ts'
 import type {
   LateValue,
   NewReplica,
@@ -28,7 +28,7 @@ import type {
   Storage,
   StorageDeps,
   StorageOptions,
-} from '../src/internal.ts'
+} from '../src/index.ts'
 
 const clock: Clock = { monotonicMs: () => performance.now(), wallMs: () => Date.now() }
 const timers: Timers = {

@@ -4,7 +4,7 @@
  */
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { EngineStorage, type Disk } from '../src/engine-storage.ts'
 import { newIdentity } from '../src/identity.ts'
 import { Journal } from '../src/journal/journal.ts'
@@ -17,7 +17,7 @@ import {
   type LogEngine,
   type Storage,
   type StorageOptions,
-} from '../src/internal.ts'
+} from '../src/index.ts'
 import { deps } from './fixtures.ts'
 
 /** What one database was asked for. */

@@ -3,7 +3,7 @@ import { readFile, rm, truncate, writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { describe, expect, test } from '@jest/globals'
 import { Journal } from '../src/journal/journal.ts'
-import { memoryEngine, type LogEngine } from '../src/internal.ts'
+import { memoryEngine, type LogEngine } from '../src/index.ts'
 import { entryKey } from '../src/log/log-keys.ts'
 import { bytes, temporaryFolder } from './fixtures.ts'
 import {

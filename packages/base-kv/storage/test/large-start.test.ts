@@ -2,10 +2,10 @@
 import { readdir, readFile, rm, stat, truncate, utimes, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, expect, test } from '@jest/globals'
-import { type KvError, silentLog } from '@base-kv/base/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { type KvError, silentLog } from '@base-kv/base'
+import { until } from '@base-kv/test-kit'
 import { dataKeys } from '../src/data/data-keys.ts'
-import { MemoryDisk, memoryEngine, openMemoryStorage, openStorage, SizeSample, type Storage } from '../src/internal.ts'
+import { MemoryDisk, memoryEngine, openMemoryStorage, openStorage, SizeSample, type Storage } from '../src/index.ts'
 import { openLevelDatabase } from '../src/level-engine.ts'
 import { liveTables } from '../src/raw/check-database.ts'
 import {

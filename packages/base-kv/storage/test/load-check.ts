@@ -2,8 +2,8 @@
 import { strict as assert } from 'node:assert'
 import { spawn, type ChildProcess } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
-import { logIndex, type Term } from '@base-kv/base/internal'
-import { EntryType, type Entry } from '@base-kv/raft/internal'
+import { logIndex, type Term } from '@base-kv/base'
+import { EntryType, type Entry } from '@base-kv/raft'
 import { bytes, childEnv, open, R1, text } from './fixtures.ts'
 
 const KEYS = 500

@@ -5,9 +5,9 @@
  */
 import { readFileSync, writeSync } from 'node:fs'
 import { flushCompileCache } from 'node:module'
-import { logIndex, replicaId, storeId, term as asTerm, type LogIndex } from '@base-kv/base/internal'
-import type { SnapshotMeta } from '@base-kv/raft/internal'
-import type { Storage } from '../src/internal.ts'
+import { logIndex, replicaId, storeId, term as asTerm, type LogIndex } from '@base-kv/base'
+import type { SnapshotMeta } from '@base-kv/raft'
+import type { Storage } from '../src/index.ts'
 import { applied, newReplica, open, R1 } from './fixtures.ts'
 import { entryOf, keyOf, valueOf } from './load-check.ts'
 

@@ -2,7 +2,7 @@
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
-import { replicaId } from '@base-kv/base/internal'
+import { replicaId } from '@base-kv/base'
 import { engineIn } from '../src/verify-files.ts'
 import { append, entry, hard, LOG_ENGINES, newReplica, open, R1, R2, SELF, temporaryFolder } from './fixtures.ts'
 

@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { expect, test } from '@jest/globals'
-import { rangeId, replicaId } from '@base-kv/base/internal'
-import type { Storage } from '../src/internal.ts'
+import { rangeId, replicaId } from '@base-kv/base'
+import type { Storage } from '../src/index.ts'
 import {
   append,
   applied,

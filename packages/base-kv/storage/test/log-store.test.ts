@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
-import { logIndex, replicaId } from '@base-kv/base/internal'
-import { encodeConfig, EntryType } from '@base-kv/raft/internal'
-import type { Storage } from '../src/internal.ts'
+import { logIndex, replicaId } from '@base-kv/base'
+import { encodeConfig, EntryType } from '@base-kv/raft'
+import type { Storage } from '../src/index.ts'
 import {
   append,
   entry,

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { type LevelEngine, openLevelDatabase } from '../src/level-engine.ts'
 import { MemoryBudget } from '../src/memory-budget.ts'
 

@@ -1,7 +1,7 @@
 /** Merges, with a crash at every step. */
 import { describe, expect, test } from '@jest/globals'
-import { logIndex, rangeId, replicaId, type RangeId } from '@base-kv/base/internal'
-import { MemoryDisk, openMemoryStorage, type Merge, type Storage } from '../src/internal.ts'
+import { logIndex, rangeId, replicaId, type RangeId } from '@base-kv/base'
+import { MemoryDisk, openMemoryStorage, type Merge, type Storage } from '../src/index.ts'
 import {
   append,
   applied,

@@ -3,8 +3,8 @@
  * acknowledged write may be missing after a crash that drops unsynced data.
  */
 import { expect, test } from '@jest/globals'
-import { logIndex } from '@base-kv/base/internal'
-import { MemoryDisk, openMemoryStorage, type RangeView, type Storage } from '../src/internal.ts'
+import { logIndex } from '@base-kv/base'
+import { MemoryDisk, openMemoryStorage, type RangeView, type Storage } from '../src/index.ts'
 import {
   all,
   applied,

@@ -1,7 +1,7 @@
 /** The first failed write ends the store. */
 import { expect, test } from '@jest/globals'
-import type { KvError } from '@base-kv/base/internal'
-import { MemoryDisk, openMemoryStorage, type Storage } from '../src/internal.ts'
+import type { KvError } from '@base-kv/base'
+import { MemoryDisk, openMemoryStorage, type Storage } from '../src/index.ts'
 import { append, applied, bytes, deps, entry, newReplica, R1 } from './fixtures.ts'
 
 async function openFailing(): Promise<{

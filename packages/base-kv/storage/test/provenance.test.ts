@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { replicaId, storeId, wholeKeySpace } from '@base-kv/base/internal'
+import { replicaId, storeId, wholeKeySpace } from '@base-kv/base'
 import { decodeRecord, encodeRecord } from '../src/byte-codec.ts'
 import { dataKeys } from '../src/data/data-keys.ts'
 import { decodeProvenance, joinProvenance } from '../src/data/provenance.ts'

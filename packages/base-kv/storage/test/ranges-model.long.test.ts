@@ -12,8 +12,8 @@ import {
   replicaId,
   type Boundary,
   type RangeId,
-} from '@base-kv/base/internal'
-import { MemoryDisk, openMemoryStorage, type RangeView, type Storage } from '../src/internal.ts'
+} from '@base-kv/base'
+import { MemoryDisk, openMemoryStorage, type RangeView, type Storage } from '../src/index.ts'
 import {
   all,
   applied,

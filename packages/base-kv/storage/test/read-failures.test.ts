@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import type { Engine, LogEngine } from '../src/engine.ts'
 import { Poison } from '../src/poison.ts'
 import { stopOnFailedReads } from '../src/read-failures.ts'

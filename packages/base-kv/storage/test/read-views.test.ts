@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, jest, test } from '@jest/globals'
 import { type LevelEngine, openLevelDatabase } from '../src/level-engine.ts'
 import { LevelDatabase } from '../src/level/level-database.ts'
-import { MemoryBudget } from '../src/internal.ts'
+import { MemoryBudget } from '../src/index.ts'
 import { bytes, newReplica, open, pairsOf, R1, temporaryFolder, text } from './fixtures.ts'
 
 const ALL = { start: bytes('a'), end: bytes('z') }

@@ -1,6 +1,6 @@
 /** The bytes that released versions write and read. */
 import { expect, test } from '@jest/globals'
-import { rangeIdToBytes } from '@base-kv/base/internal'
+import { rangeIdToBytes } from '@base-kv/base'
 import { decodeRecord, encodeRecord } from '../src/byte-codec.ts'
 import { decodeEntry, EntryEncoder } from '../src/log/log-records.ts'
 import { bytes, entry, R1, R2, text } from './fixtures.ts'

@@ -1,8 +1,8 @@
 /** A replica goes on under a new id: log and data agree after a crash at any write. */
 import { expect, test } from '@jest/globals'
-import { replicaId, silentLog } from '@base-kv/base/internal'
-import { replicaIdOf } from '@base-kv/raft/internal'
-import { MemoryDisk, openMemoryStorage, type Storage } from '../src/internal.ts'
+import { replicaId, silentLog } from '@base-kv/base'
+import { replicaIdOf } from '@base-kv/raft'
+import { MemoryDisk, openMemoryStorage, type Storage } from '../src/index.ts'
 import { append, applied, bytes, deps, entry, hard, losePower, newReplica, R1, text } from './fixtures.ts'
 
 const NEW = replicaIdOf(1, 4)

@@ -8,8 +8,8 @@ import {
   replicaId,
   type RangeId,
   type Timers,
-} from '@base-kv/base/internal'
-import { until } from '@base-kv/test-kit/internal'
+} from '@base-kv/base'
+import { until } from '@base-kv/test-kit'
 import type { BufferedDataStore } from '../src/data/data-store.ts'
 import {
   MemoryDisk,
@@ -19,7 +19,7 @@ import {
   packPairs,
   type Storage,
   unpackPairs,
-} from '../src/internal.ts'
+} from '../src/index.ts'
 import {
   append,
   applied,

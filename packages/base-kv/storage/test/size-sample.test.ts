@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { keyText, SizeSample } from '../src/internal.ts'
+import { keyText, SizeSample } from '../src/index.ts'
 
 const keyOf = (i: number) => String(i).padStart(16, '0')
 const expectNear = (found: number, exact: number) => expect(Math.abs(found / exact - 1)).toBeLessThan(0.15)

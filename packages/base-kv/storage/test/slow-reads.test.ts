@@ -1,6 +1,6 @@
 /** Gets that wait for the disk: when they move to the thread pool, and that this changes no result. */
 import { afterEach, describe, expect, jest, test } from '@jest/globals'
-import { memoryEngine, openStorageOver } from '../src/internal.ts'
+import { memoryEngine, openStorageOver } from '../src/index.ts'
 import { openLevelDatabase } from '../src/level-engine.ts'
 import { DeletedSpans } from '../src/level/deleted-spans.ts'
 import { LevelDatabase } from '../src/level/level-database.ts'

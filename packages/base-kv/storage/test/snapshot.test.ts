@@ -2,7 +2,7 @@
 import { cp, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, expect, test } from '@jest/globals'
-import { wholeKeySpace } from '@base-kv/base/internal'
+import { wholeKeySpace } from '@base-kv/base'
 import {
   MemoryDisk,
   memoryEngine,
@@ -11,7 +11,7 @@ import {
   openStorageOver,
   type Pair,
   type Storage,
-} from '../src/internal.ts'
+} from '../src/index.ts'
 import {
   all,
   append,

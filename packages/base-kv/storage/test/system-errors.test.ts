@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { toKvError } from '@base-kv/base/internal'
+import { toKvError } from '@base-kv/base'
 import { engineError } from '../src/level/level-error.ts'
 import { Poison } from '../src/poison.ts'
 

@@ -1,8 +1,15 @@
-/** The released API of this package. The list does not grow. */
-// prettier-ignore
-export {
-  decodeRecreation, encodeRecreation, type HeldEpoch, type RangeChoice, type RangePlace, type Recreation, type Renewed,
-  sameMembers, snapshotFromChunks, spansFromWire, type StoreBackup, type StoreOptions, type StoreTransport,
-  type Vacancy, wireRange, wireStore,
-} from './internal.ts'
-export { LevelMessage, Store, type StoreDeps } from './released.ts'
+/** The replicas of one service on one node. Start with store.ts. */
+export { unpackFrame } from './transport/packed-frame.ts'
+export { type Incoming, isIncomingRaft, toProtobuf, wireRange, wireStore } from './transport/raft-wire.ts'
+export type { RangeChoice, RangePlace } from './describe/choose-ranges.ts'
+export type { Renewed } from './change/recovery-fence.ts'
+export type { Vacancy } from './change/recreate-ranges.ts'
+export { decodeRecreation, encodeRecreation, type Recreation, spansFromWire } from './change/recreation.ts'
+export * from './store.ts'
+export * from './store-deps.ts'
+export { sameMembers } from './change/merge-request.ts'
+export { type ClockSample, LinkStatus, PeerStatuses } from './health/peer-status.ts'
+export { peerMessageType } from './transport/peer-messages.ts'
+export { ChunkDecoder, snapshotFromChunks } from './snapshot/snapshot-wire.ts'
+export { type CopyRates, noCopyRates } from './snapshot/snapshot-pace.ts'
+export type { StoreBackup } from './snapshot/store-backup.ts'

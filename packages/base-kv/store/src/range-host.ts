@@ -1,6 +1,6 @@
 /** The store as one replica sees it. Each call leads to the part of the store that handles it. */
-import type { Boundary, Clock, HostId, Log, Random, RangeId, StoreId } from '@base-kv/base/internal'
-import type { Member, Message } from '@base-kv/raft/internal'
+import type { Boundary, Clock, HostId, Log, Random, RangeId, StoreId } from '@base-kv/base'
+import type { Member, Message } from '@base-kv/raft'
 import type {
   BackgroundReading,
   Coprocessor,
@@ -18,8 +18,8 @@ import type {
   SnapshotStream,
   SourceCandidate,
   CycleTime,
-} from '@base-kv/range/internal'
-import type { FoundRange, ReadQueueStatus, Storage } from '@base-kv/storage/internal'
+} from '@base-kv/range'
+import type { FoundRange, ReadQueueStatus, Storage } from '@base-kv/storage'
 import type { LevelGate } from './change/level-gate.ts'
 import { requestToWire, snapshotFromChunks } from './snapshot/snapshot-wire.ts'
 import type { StoreContext } from './store-context.ts'

@@ -1,8 +1,8 @@
 /** The options and injected dependencies of a store. */
-import type { Clock, HostId, Log, Random, StoreId, Timers } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
-import type { Coprocessor, RangeOptions } from '@base-kv/range/internal'
-import type { ReadQueueStatus, Storage } from '@base-kv/storage/internal'
+import type { Clock, HostId, Log, Random, StoreId, Timers } from '@base-kv/base'
+import type { v1 } from '@base-kv/protocol'
+import type { Coprocessor, RangeOptions } from '@base-kv/range'
+import type { ReadQueueStatus, Storage } from '@base-kv/storage'
 import type { PeerStatuses } from './health/peer-status.ts'
 import type { CopyRates, SnapshotPaceOptions } from './snapshot/snapshot-pace.ts'
 

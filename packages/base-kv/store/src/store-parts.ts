@@ -1,5 +1,5 @@
 /** The parts of a store. Each depends only on the context and on parts created before it. */
-import type { RangeDeps } from '@base-kv/range/internal'
+import type { RangeDeps } from '@base-kv/range'
 import { LevelGate } from './change/level-gate.ts'
 import { MergeHandler } from './change/merge-handler.ts'
 import { RecoveryFence } from './change/recovery-fence.ts'

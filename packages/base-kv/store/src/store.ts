@@ -11,24 +11,24 @@ import {
   shortRangeId,
   sleep,
   type StoreId,
-} from '@base-kv/base/internal'
-import { HybridClock, hlcToBigint } from '@base-kv/hlc/internal'
+} from '@base-kv/base'
+import { HybridClock, hlcToBigint } from '@base-kv/hlc'
 import type {
   Leaving,
   RangeDescriptor,
   RangeVersion,
   ReplicaDescriptor,
   StoreDescriptor,
-} from '@base-kv/landscape/internal'
-import type { v1 } from '@base-kv/protocol/internal'
-import { initialConfig, MessageType } from '@base-kv/raft/internal'
+} from '@base-kv/landscape'
+import type { v1 } from '@base-kv/protocol'
+import { initialConfig, MessageType } from '@base-kv/raft'
 import {
   crashOnBug,
   dataStalledSinceMs,
   diskStalledMs,
   type Range,
   type ReplicaCounters,
-} from '@base-kv/range/internal'
+} from '@base-kv/range'
 import { chooseRanges, type RangeChoice } from './describe/choose-ranges.ts'
 import { describeCorrupt } from './replicas/corrupt-replica.ts'
 import { mergeTarget } from './change/merge-request.ts'

@@ -1,8 +1,8 @@
 import { expect } from '@jest/globals'
-import type { RangeId } from '@base-kv/base/internal'
+import type { RangeId } from '@base-kv/base'
 import { getAt, put, putAt, startStores, test, text } from '@base-kv/sim/stores'
-import { unpackPairs } from '@base-kv/storage/internal'
-import type { StoreBackup } from '../src/internal.ts'
+import { unpackPairs } from '@base-kv/storage'
+import type { StoreBackup } from '../src/index.ts'
 
 async function keysOf(backup: StoreBackup, id: RangeId) {
   const keys = []

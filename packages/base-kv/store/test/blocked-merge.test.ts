@@ -1,6 +1,6 @@
 import { expect } from '@jest/globals'
 import { converged, mergeAt, sleep, splitAt, startKeys, startStores, test } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { letters, putLetters, starve } from './reshaping.ts'
 
 test('a merge that waits for a blocked split of its right range does not spin', async () => {

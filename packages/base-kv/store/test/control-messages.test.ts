@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { MessageType } from '@base-kv/raft/internal'
+import { MessageType } from '@base-kv/raft'
 import { splitByStream } from '../src/transport/control-messages.ts'
 import type { Outgoing } from '../src/transport/raft-wire.ts'
 

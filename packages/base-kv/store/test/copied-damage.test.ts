@@ -1,7 +1,7 @@
 /** A replica that has silently lost a key must not outvote an intact one through its copies. */
 import { expect, jest } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import { KvError } from '@base-kv/base'
+import type { v1 } from '@base-kv/protocol'
 import {
   bytes,
   changeReplicas,
@@ -20,7 +20,7 @@ import {
   type StoreNode,
   test,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { peerMessageType } from '../src/transport/peer-messages.ts'
 
 const KEY = 'p'

@@ -1,7 +1,7 @@
 /** The guarantees that a range gives its coprocessor, tested with a service other than kv-store. */
 import { describe, expect } from '@jest/globals'
-import type { KvError } from '@base-kv/base/internal'
-import { clientIdFromBytes, type Range, type RequestId } from '@base-kv/range/internal'
+import type { KvError } from '@base-kv/base'
+import { clientIdFromBytes, type Range, type RequestId } from '@base-kv/range'
 import {
   eagerCompaction,
   mergeAt,
@@ -14,7 +14,7 @@ import {
   test,
   text,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { GET, Records, SET, SET_REFUSED, setCommand, type Call } from './records.ts'
 
 /** The calls that each coprocessor of a node received, in the order in which they were created. */

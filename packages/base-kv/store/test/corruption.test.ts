@@ -1,9 +1,9 @@
 import { describe, expect, jest } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
-import { KvCommand, KvCoprocessor } from '@base-kv/kv-store/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { MessageType } from '@base-kv/raft/internal'
-import { type Coprocessor } from '@base-kv/range/internal'
+import { KvError } from '@base-kv/base'
+import { KvCommand, KvCoprocessor } from '@base-kv/kv-store'
+import { v1 } from '@base-kv/protocol'
+import { MessageType } from '@base-kv/raft'
+import { type Coprocessor } from '@base-kv/range'
 import {
   changeReplicas,
   commands,
@@ -24,7 +24,7 @@ import {
   test,
   voters,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 /** Writes often enough that the range does not hibernate. */
 async function keepAwake(c: StoreCluster, durationMs: number) {

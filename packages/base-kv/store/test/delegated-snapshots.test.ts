@@ -1,8 +1,8 @@
 /** Snapshots that a replica other than the leader sends. */
 import { describe, expect } from '@jest/globals'
-import { KvError, rangeIdFromBytes } from '@base-kv/base/internal'
-import { featureLevels } from '@base-kv/landscape/internal'
-import { MessageType } from '@base-kv/raft/internal'
+import { KvError, rangeIdFromBytes } from '@base-kv/base'
+import { featureLevels } from '@base-kv/landscape'
+import { MessageType } from '@base-kv/raft'
 import {
   bytes,
   changeReplicas,
@@ -18,7 +18,7 @@ import {
   type StoreNode,
   test,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { CHUNKS, CHUNK_BYTES, MIB, type Setup, start } from './delegating-stores.ts'
 
 describe('the source', () => {

@@ -1,5 +1,5 @@
 /** Stores at the level at which followers send snapshots, and a record of who sends them. */
-import { featureLevels } from '@base-kv/landscape/internal'
+import { featureLevels } from '@base-kv/landscape'
 import {
   converged,
   eagerCompaction,
@@ -12,7 +12,7 @@ import {
   type StoreClusterOptions,
   type StoreNode,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 export const MIB = 2 ** 20
 export const CHUNKS = 12

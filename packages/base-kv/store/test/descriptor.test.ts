@@ -1,8 +1,8 @@
 /** The descriptor of a store and its ranges. */
 import { expect, jest } from '@jest/globals'
-import { HINT_WINDOW_MS } from '@base-kv/landscape/internal'
+import { HINT_WINDOW_MS } from '@base-kv/landscape'
 import { getAt, mergeAt, put, sleep, splitAt, startStores, type StoreNode, test } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 const described = (node: StoreNode, key: string) =>
   node.store.describe().ranges.find(({ id }) => id === node.rangeAt(key)?.id)!

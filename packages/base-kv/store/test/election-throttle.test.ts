@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
-import { storeId } from '@base-kv/base/internal'
-import type { Range } from '@base-kv/range/internal'
+import { storeId } from '@base-kv/base'
+import type { Range } from '@base-kv/range'
 import { ElectionThrottle } from '../src/scheduler/election-throttle.ts'
 
 const stores = [1, 2, 3].map((n) => storeId(`00000000-0000-4000-8000-00000000000${n}`))

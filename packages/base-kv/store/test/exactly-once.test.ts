@@ -1,9 +1,9 @@
 /** Request deduplication: a retried write is applied once, and returns the result of the first attempt. */
 import { describe, expect } from '@jest/globals'
-import { KvError, limits, type RangeId } from '@base-kv/base/internal'
-import { KvCommand, KvCoprocessor } from '@base-kv/kv-store/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { ClientId, Coprocessor, Range, RangeWriter, RequestId } from '@base-kv/range/internal'
+import { KvError, limits, type RangeId } from '@base-kv/base'
+import { KvCommand, KvCoprocessor } from '@base-kv/kv-store'
+import { v1 } from '@base-kv/protocol'
+import type { ClientId, Coprocessor, Range, RangeWriter, RequestId } from '@base-kv/range'
 import {
   commands,
   compactPast,
@@ -22,7 +22,7 @@ import {
   test,
   text,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 const serve = (count: number, options: StoreClusterOptions = {}) =>
   startStores(count, { makeCoprocessor: (node) => new AppendCoprocessor(node), ...options })

@@ -1,7 +1,7 @@
 /** A failed read and an unexpected exception stop the process, so that no replica continues from a half-done change. */
 import { describe, expect, test as plainTest } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
-import { MessageType } from '@base-kv/raft/internal'
+import { KvError } from '@base-kv/base'
+import { MessageType } from '@base-kv/raft'
 import {
   converged,
   get,
@@ -15,7 +15,7 @@ import {
   type StoreNode,
   test,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 describe('a failed read', () => {
   test('of the log stops a follower that replays it, and loses no write', async () => {

@@ -1,7 +1,7 @@
 import { describe, expect } from '@jest/globals'
-import { KvError, limits } from '@base-kv/base/internal'
-import { KvCommand } from '@base-kv/kv-store/internal'
-import { MessageType } from '@base-kv/raft/internal'
+import { KvError, limits } from '@base-kv/base'
+import { KvCommand } from '@base-kv/kv-store'
+import { MessageType } from '@base-kv/raft'
 import {
   changeReplicas,
   commands,
@@ -18,8 +18,8 @@ import {
   type StoreNode,
   test,
 } from '@base-kv/sim/stores'
-import { MemoryDisk, memoryEngine, openStorageOver } from '@base-kv/storage/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { MemoryDisk, memoryEngine, openStorageOver } from '@base-kv/storage'
+import { until } from '@base-kv/test-kit'
 
 /** Concurrent writers of distinct keys, which record each outcome. */
 class Load {

@@ -1,8 +1,8 @@
 /** Messages and packed frames for the codec's tests. */
-import { type Random, rangeId, storeIdFromBytes } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { EntryType, initialConfig, type Message, MessageType } from '@base-kv/raft/internal'
-import { seededRandom } from '@base-kv/test-kit/internal'
+import { type Random, rangeId, storeIdFromBytes } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { EntryType, initialConfig, type Message, MessageType } from '@base-kv/raft'
+import { seededRandom } from '@base-kv/test-kit'
 import { packFrames } from '../src/transport/packed-frame.ts'
 import { type Outgoing, type OutgoingRaft, toWire, wireStore } from '../src/transport/raft-wire.ts'
 

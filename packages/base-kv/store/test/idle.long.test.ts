@@ -1,7 +1,7 @@
 /** Hundreds of idle ranges cost nothing, and wake when they are needed. */
 import { expect } from '@jest/globals'
 import { converged, put, sleep, splitAt, startKeys, startStores, type StoreNode, test } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 const RANGES = 200
 const name = (i: number): string => `key${String(i).padStart(6, '0')}`

@@ -1,6 +1,6 @@
 /** Keys that a store keeps for a lost range do not stop the operator from re-creating that range. */
 import { afterEach, expect } from '@jest/globals'
-import { defaultCompactionOptions } from '@base-kv/range/internal'
+import { defaultCompactionOptions } from '@base-kv/range'
 import {
   type ClusterNode,
   ids,
@@ -13,7 +13,7 @@ import {
   test,
   text,
 } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 const defaults = { ...defaultCompactionOptions }
 afterEach(() => void Object.assign(defaultCompactionOptions, defaults))

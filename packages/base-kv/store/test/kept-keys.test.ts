@@ -1,8 +1,8 @@
 /** A replica that has not applied a split keeps the right half's keys until the store has that range or is not needed for it. */
 import { describe, expect } from '@jest/globals'
-import type { RangeId } from '@base-kv/base/internal'
-import { MessageType } from '@base-kv/raft/internal'
-import { RangeCommand } from '@base-kv/range/internal'
+import type { RangeId } from '@base-kv/base'
+import { MessageType } from '@base-kv/raft'
+import { RangeCommand } from '@base-kv/range'
 import {
   bytes,
   converged,
@@ -23,7 +23,7 @@ import {
   type StoreNode,
   test,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { peerMessageType } from '../src/transport/peer-messages.ts'
 import { carries, isAbout, putLetters } from './reshaping.ts'
 

@@ -1,8 +1,8 @@
 /** The time limits of a range follow its size. The ranges here only claim to be large, and their reads are slowed instead. */
 import { expect, jest } from '@jest/globals'
 import { converged, fill, put, sleep, startStores, type StoreCluster, test } from '@base-kv/sim/stores'
-import { SizeSample } from '@base-kv/storage/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { SizeSample } from '@base-kv/storage'
+import { until } from '@base-kv/test-kit'
 import { LogRetention } from '../src/replicas/log-retention.ts'
 import { ReplicaChecks } from '../src/replicas/replica-checks.ts'
 import type { StoreContext } from '../src/store-context.ts'

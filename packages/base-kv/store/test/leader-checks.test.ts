@@ -1,7 +1,7 @@
 /** Linearizable reads that the store confirms for all its ranges at once. */
 import { expect } from '@jest/globals'
-import type { v1 } from '@base-kv/protocol/internal'
-import { MessageType } from '@base-kv/raft/internal'
+import type { v1 } from '@base-kv/protocol'
+import { MessageType } from '@base-kv/raft'
 import {
   getAt,
   put,
@@ -13,7 +13,7 @@ import {
   type StoreNode,
   test,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { peerMessageType } from '../src/transport/peer-messages.ts'
 
 const isCheck = ({ type }: v1.RaftMessage) =>

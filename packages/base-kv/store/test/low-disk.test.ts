@@ -1,6 +1,6 @@
 import { expect, jest } from '@jest/globals'
-import { KvCommand } from '@base-kv/kv-store/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { KvCommand } from '@base-kv/kv-store'
+import { v1 } from '@base-kv/protocol'
 import {
   converged,
   get,
@@ -15,7 +15,7 @@ import {
   type StoreNode,
   test,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { SpaceGuard } from '../src/replicas/space-guard.ts'
 import { peerMessageType } from '../src/transport/peer-messages.ts'
 

@@ -1,7 +1,7 @@
 import { describe, expect } from '@jest/globals'
-import { type StoreId } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { MessageType } from '@base-kv/raft/internal'
+import { type StoreId } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { MessageType } from '@base-kv/raft'
 import {
   changeReplicas,
   converged,
@@ -16,7 +16,7 @@ import {
   test,
   voters,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 describe('members', () => {
   test('a removed replica is destroyed; the store rejoins under a new replica ID', async () => {

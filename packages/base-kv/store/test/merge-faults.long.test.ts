@@ -1,8 +1,8 @@
 /** Merges under faults: each key stays in exactly one range, and no acknowledged write is lost. */
 import { describe, expect } from '@jest/globals'
-import { KvError, type RangeId } from '@base-kv/base/internal'
-import { KvCommand } from '@base-kv/kv-store/internal'
-import { MergeMessageKind, type Range, RangeCommand } from '@base-kv/range/internal'
+import { KvError, type RangeId } from '@base-kv/base'
+import { KvCommand } from '@base-kv/kv-store'
+import { MergeMessageKind, type Range, RangeCommand } from '@base-kv/range'
 import {
   bytes,
   changeReplicas,
@@ -24,7 +24,7 @@ import {
   type StoreNode,
   test,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { carries, isAbout, letters, mergeKind, putLetters, starve } from './reshaping.ts'
 
 interface TwoRanges {

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
-import { logIndex, rangeId, storeId, term } from '@base-kv/base/internal'
-import { decodeMergeMessage, encodeMergeMessage, MergeMessageKind } from '@base-kv/range/internal'
+import { logIndex, rangeId, storeId, term } from '@base-kv/base'
+import { decodeMergeMessage, encodeMergeMessage, MergeMessageKind } from '@base-kv/range'
 import { MergeHandler } from '../src/change/merge-handler.ts'
 import type { ReplicaRegistry } from '../src/replicas/replica-registry.ts'
 

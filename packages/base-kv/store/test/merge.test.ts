@@ -1,6 +1,6 @@
 import { describe, expect } from '@jest/globals'
-import { parseRangeId, type RangeId, rangeId } from '@base-kv/base/internal'
-import type { RangeVersion } from '@base-kv/landscape/internal'
+import { parseRangeId, type RangeId, rangeId } from '@base-kv/base'
+import type { RangeVersion } from '@base-kv/landscape'
 import {
   converged,
   ids,
@@ -14,7 +14,7 @@ import {
   type StoreCluster,
   test,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { letters, putLetters } from './reshaping.ts'
 
 /** Waits until no store has the range, in memory or on disk. */

@@ -1,7 +1,7 @@
 /** A replica restarts on an older copy of its disk: from a backup, or because the disk lost synced writes. */
 import { expect } from '@jest/globals'
 import { put, startStores, type StoreNode, test } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 test('a follower receives the lost entries again, and counts for the quorum', async () => {
   const c = await startStores(3)

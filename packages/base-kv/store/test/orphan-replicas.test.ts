@@ -1,6 +1,6 @@
 /** Replica GC in the cases where no member of the replica's own range would answer it. */
 import { expect } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import {
   changeReplicas,
   converged,
@@ -12,7 +12,7 @@ import {
   startStores,
   test,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { peerMessageType } from '../src/transport/peer-messages.ts'
 import { letters, putLetters, starve } from './reshaping.ts'
 

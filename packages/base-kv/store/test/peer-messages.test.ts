@@ -1,7 +1,7 @@
 /** The wire form of each peer message is the one that earlier releases send and read. */
 import { expect, test } from '@jest/globals'
-import { rangeId, storeId } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { rangeId, storeId } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import { dispatchPeerMessage, encodePeerMessage } from '../src/transport/peer-messages.ts'
 import { wireRange, wireStore } from '../src/transport/wire-ids.ts'
 

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect } from '@jest/globals'
-import type { KvError } from '@base-kv/base/internal'
+import type { KvError } from '@base-kv/base'
 import {
   bytes,
   changeReplicas,
@@ -16,8 +16,8 @@ import {
   test,
   voters,
 } from '@base-kv/sim/stores'
-import { v1 } from '@base-kv/protocol/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { v1 } from '@base-kv/protocol'
+import { until } from '@base-kv/test-kit'
 import { startOnRealDisks } from './real-disk.ts'
 
 /** Random padding keeps LevelDB from compressing the block, so that the value can be found in the file. */

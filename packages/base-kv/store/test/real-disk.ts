@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { KvError } from '@base-kv/base/internal'
+import type { KvError } from '@base-kv/base'
 import {
   currentSimulation,
   followRealTime,
@@ -12,7 +12,7 @@ import {
   type StoreClusterOptions,
   type StoreNode,
 } from '@base-kv/sim/stores'
-import { openStorage, type Storage, type StorageDeps } from '@base-kv/storage/internal'
+import { openStorage, type Storage, type StorageDeps } from '@base-kv/storage'
 
 export interface RealDisks {
   /** Its nodes must be stopped, not crashed: a crashed process would keep its files locked. */

@@ -2,7 +2,7 @@
  * A test service whose records are two pairs, `ID/a` and `ID/b`, that have equal values and must never be split apart.
  * It uses the whole coprocessor contract and records the calls that it receives.
  */
-import { type Boundary, contains, KvError } from '@base-kv/base/internal'
+import { type Boundary, contains, KvError } from '@base-kv/base'
 import type {
   Committed,
   Coprocessor,
@@ -10,7 +10,7 @@ import type {
   RangeWriter,
   ResetOccasion,
   ResetRange,
-} from '@base-kv/range/internal'
+} from '@base-kv/range'
 
 export const SET = 1
 export const SET_REFUSED = 2

@@ -1,7 +1,7 @@
 /** Permanent quorum loss during a split or merge: one replica of each range recovers all keys, unfrozen. */
 import { describe, expect } from '@jest/globals'
-import { KvError, type RangeId } from '@base-kv/base/internal'
-import { MergeMessageKind, RangeCommand } from '@base-kv/range/internal'
+import { KvError, type RangeId } from '@base-kv/base'
+import { MergeMessageKind, RangeCommand } from '@base-kv/range'
 import {
   changeReplicas,
   converged,
@@ -19,7 +19,7 @@ import {
   type StoreNode,
   test,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { carries, isAbout, letters, mergeKind, putLetters, starve } from './reshaping.ts'
 
 const PAIRS = letters.map((key) => `${key}=1`)

@@ -1,6 +1,6 @@
 /** After permanent quorum loss a range continues with one replica, and the lost replicas are fenced. */
 import { describe, expect } from '@jest/globals'
-import { generationOf } from '@base-kv/raft/internal'
+import { generationOf } from '@base-kv/raft'
 import {
   changeReplicas,
   converged,
@@ -15,7 +15,7 @@ import {
   test,
   voters,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 /** Retries until the leader has been silent for long enough, as an operator would. */
 async function recover(node: StoreNode): Promise<void> {

@@ -11,7 +11,7 @@ import {
   type StoreNode,
   test,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 const serve = (mayDiverge = true) => startStores(3, { replicaCheckMs: 100, mayDiverge })
 

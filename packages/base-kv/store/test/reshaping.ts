@@ -1,5 +1,5 @@
 /** Shared by the tests of splits and merges. */
-import { type RangeId, rangeIdFromBytes } from '@base-kv/base/internal'
+import { type RangeId, rangeIdFromBytes } from '@base-kv/base'
 import { type Delivery, put, type StoreCluster, type StoreNode } from '@base-kv/sim/stores'
 
 const MERGE_MESSAGE = 110

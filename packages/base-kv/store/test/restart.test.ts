@@ -1,8 +1,8 @@
 /** A restart takes the commit and applied indexes back, so even a leader's applied state can be out of date. */
 import { expect } from '@jest/globals'
-import { KvCommand } from '@base-kv/kv-store/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { MessageType } from '@base-kv/raft/internal'
+import { KvCommand } from '@base-kv/kv-store'
+import { v1 } from '@base-kv/protocol'
+import { MessageType } from '@base-kv/raft'
 import {
   changeReplicas,
   converged,
@@ -17,7 +17,7 @@ import {
   type StoreNode,
   test,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 const PULL_FAILED = 'could not pull a snapshot'
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import type { Range } from '@base-kv/range/internal'
+import type { Range } from '@base-kv/range'
 import { Scheduler } from '../src/scheduler/scheduler.ts'
 
 /** The part of a range that the scheduler uses: one entry at a time, applied when it is due. */

@@ -1,8 +1,8 @@
 import { describe, expect } from '@jest/globals'
-import { limits } from '@base-kv/base/internal'
-import { KvCommand, KvQuery } from '@base-kv/kv-store/internal'
-import { shortStore } from '@base-kv/landscape/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { limits } from '@base-kv/base'
+import { KvCommand, KvQuery } from '@base-kv/kv-store'
+import { shortStore } from '@base-kv/landscape'
+import { v1 } from '@base-kv/protocol'
 import {
   commands,
   converged,
@@ -18,7 +18,7 @@ import {
   test,
   text,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 const key = (name: string) => Buffer.from(name)
 

@@ -1,8 +1,8 @@
 /** The ranges of a store share log syncs, and frames to each peer. */
 import { expect } from '@jest/globals'
-import { KvCommand } from '@base-kv/kv-store/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { MessageType } from '@base-kv/raft/internal'
+import { KvCommand } from '@base-kv/kv-store'
+import { v1 } from '@base-kv/protocol'
+import { MessageType } from '@base-kv/raft'
 import {
   commands,
   getAt,
@@ -16,7 +16,7 @@ import {
   startStores,
   test,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 test('concurrent writes to many ranges share syncs and frames', async () => {
   const c = await startStores(3)

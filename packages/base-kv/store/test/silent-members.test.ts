@@ -11,7 +11,7 @@ import {
   test,
   voters,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 /** How long a change waits for a new member that does not respond. */
 const SILENT_MAX_MS = 15_000

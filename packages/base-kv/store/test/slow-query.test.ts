@@ -1,8 +1,8 @@
 /** A query that continued across a split or merge would miss keys, or return keys that the next page returns again. */
 import { describe, expect } from '@jest/globals'
-import type { Coprocessor, RangeReader } from '@base-kv/range/internal'
+import type { Coprocessor, RangeReader } from '@base-kv/range'
 import { bytes, mergeAt, query, splitAt, startStores, type StoreCluster, test } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 const reads: Readonly<Record<string, (state: RangeReader) => unknown>> = {
   'its boundary': (state) => state.boundary,

@@ -11,10 +11,10 @@ import {
   replicaId,
   storeId,
   term,
-} from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { initialConfig } from '@base-kv/raft/internal'
-import { encodeState, firstState } from '@base-kv/range/internal'
+} from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { initialConfig } from '@base-kv/raft'
+import { encodeState, firstState } from '@base-kv/range'
 import {
   compactPast,
   converged,
@@ -31,7 +31,7 @@ import {
   type StoreNode,
   test,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { defaultSnapshotPace } from '../src/snapshot/snapshot-pace.ts'
 
 function atSixthChunk(c: StoreCluster, run: () => void): void {

@@ -1,8 +1,8 @@
 import { expect, jest } from '@jest/globals'
-import { rangeId, silentLog, storeIdFromBytes } from '@base-kv/base/internal'
-import { type Message, MessageType } from '@base-kv/raft/internal'
+import { rangeId, silentLog, storeIdFromBytes } from '@base-kv/base'
+import { type Message, MessageType } from '@base-kv/raft'
 import { converged, put, putAt, splitAt, startStores, type StoreNode, test } from '@base-kv/sim/stores'
-import { until, VirtualTime } from '@base-kv/test-kit/internal'
+import { until, VirtualTime } from '@base-kv/test-kit'
 import { Outbox } from '../src/transport/outbox.ts'
 
 /** An outbox that has just sent the append with index 1. `frames` lists the indexes in each later frame. */

@@ -1,7 +1,7 @@
 import { describe, expect } from '@jest/globals'
-import { rangeIdFromBytes } from '@base-kv/base/internal'
-import { KvCoprocessor } from '@base-kv/kv-store/internal'
-import { MessageType } from '@base-kv/raft/internal'
+import { rangeIdFromBytes } from '@base-kv/base'
+import { KvCoprocessor } from '@base-kv/kv-store'
+import { MessageType } from '@base-kv/raft'
 import {
   bytes,
   converged,
@@ -16,7 +16,7 @@ import {
   type StoreNode,
   test,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { letters, putLetters, starve } from './reshaping.ts'
 
 /** One key in each range that the tests create. */

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { VirtualTime } from '@base-kv/test-kit/internal'
+import { VirtualTime } from '@base-kv/test-kit'
 import { StoreClock } from '../src/scheduler/store-clock.ts'
 
 const TICK_MS = 50

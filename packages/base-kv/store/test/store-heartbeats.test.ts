@@ -1,8 +1,8 @@
 /** One heartbeat per peer keeps the leaders of all ranges. */
 import { expect } from '@jest/globals'
-import { MessageType } from '@base-kv/raft/internal'
+import { MessageType } from '@base-kv/raft'
 import { getAt, put, putAt, sleep, splitAt, startStores, type StoreCluster, test } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { peerMessageType } from '../src/transport/peer-messages.ts'
 import { wireStore } from '../src/transport/raft-wire.ts'
 

@@ -1,5 +1,5 @@
 import { expect } from '@jest/globals'
-import type { v1 } from '@base-kv/protocol/internal'
+import type { v1 } from '@base-kv/protocol'
 import { converged, put, startStores, type StoreNode, test } from '@base-kv/sim/stores'
 
 test('a leader that is low on space does not hand over to a voter with slow links to most nodes', async () => {

@@ -1,5 +1,5 @@
 import { expect } from '@jest/globals'
-import { landscapeOf, LATEST_LEVEL, shortStore, upgradeStatus } from '@base-kv/landscape/internal'
+import { landscapeOf, LATEST_LEVEL, shortStore, upgradeStatus } from '@base-kv/landscape'
 import {
   changeReplicas,
   get,
@@ -11,7 +11,7 @@ import {
   type StoreNode,
   test,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { peerMessageType } from '../src/transport/peer-messages.ts'
 
 /** Makes a node ignore level messages, as an old release does. Resolves once it has ignored several. */

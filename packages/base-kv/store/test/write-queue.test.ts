@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
-import { KvError, storeId } from '@base-kv/base/internal'
-import { initialConfig } from '@base-kv/raft/internal'
-import { seededRandom, VirtualTime } from '@base-kv/test-kit/internal'
+import { KvError, storeId } from '@base-kv/base'
+import { initialConfig } from '@base-kv/raft'
+import { seededRandom, VirtualTime } from '@base-kv/test-kit'
 import { rangeLimit } from '../src/pacing/range-limit.ts'
 import { TOO_FAST, WriteQueue } from '../src/pacing/write-queue.ts'
 

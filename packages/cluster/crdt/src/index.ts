@@ -1,7 +1,13 @@
-/** The released API of this package. The list does not grow. */
-// prettier-ignore
+/** Delta-state CRDT maps replicated to every node. Start with replicator.ts. */
+export { type Entry, OwnedMap, type Part } from './owned-map.ts'
+export { OwnedMaps } from './owned-maps.ts'
+export { type Register, Registers } from './registers.ts'
 export {
-  ACCEPTED_BYTES_MAX, type Change, defaultReplicatorOptions, type Entry, KEY_LENGTH_MAX, MESSAGE_BYTES_MAX, OwnedMap,
-  OwnedMaps, type Part, type Register, Registers, Replicator, type ReplicatorCounts, type ReplicatorOptions,
-  type ReplicatorOutput, VALUE_BYTES_MAX,
-} from './internal.ts'
+  type Change,
+  defaultReplicatorOptions,
+  Replicator,
+  type ReplicatorCounts,
+  type ReplicatorOptions,
+  type ReplicatorOutput,
+} from './replicator.ts'
+export { ACCEPTED_BYTES_MAX, KEY_LENGTH_MAX, MESSAGE_BYTES_MAX, VALUE_BYTES_MAX } from './wire.ts'

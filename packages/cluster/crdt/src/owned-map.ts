@@ -7,7 +7,7 @@
  * - A delete leaves a tombstone, so that it replicates. Old tombstones are dropped, and `floor` is the timestamp of the
  *   latest one dropped. A replica below `floor` gets the full state instead of a delta.
  */
-import { assert } from '@base-kv/base/internal'
+import { assert } from '@base-kv/base'
 
 /**
  * Tombstone limit, raised to the number of live entries if that is higher: the full state then costs no more than a

@@ -1,5 +1,5 @@
 /** The maps of all owners, as one replica holds them. */
-import type { HostId } from '@base-kv/base/internal'
+import type { HostId } from '@base-kv/base'
 import { OwnedMap } from './owned-map.ts'
 
 export class OwnedMaps {

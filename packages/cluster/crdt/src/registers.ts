@@ -3,7 +3,7 @@
  * ID, so a write that has seen the latest value wins regardless of clock skew. A register is cleared with an empty
  * value and never deleted, so a stale disk or node cannot revive an old value.
  */
-import type { HostId } from '@base-kv/base/internal'
+import type { HostId } from '@base-kv/base'
 
 export const REGISTERS_MAX = 1_024
 /** Higher edit counts are malformed: they would leave no room for further edits. */

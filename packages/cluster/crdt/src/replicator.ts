@@ -5,8 +5,8 @@
  * The replicator does no I/O or failure detection. The caller supplies valid owners (`accepts`) and live peers
  * (`setPeers`), and drops the entries of departed owners.
  */
-import { type HostId, type Random, sameBytes } from '@base-kv/base/internal'
-import { type HybridClock, hlcFromBigint, hlcToBigint } from '@base-kv/hlc/internal'
+import { type HostId, type Random, sameBytes } from '@base-kv/base'
+import { type HybridClock, hlcFromBigint, hlcToBigint } from '@base-kv/hlc'
 import { DigestHash } from './digest-hash.ts'
 import type { Part } from './owned-map.ts'
 import { OwnedMaps } from './owned-maps.ts'

@@ -1,5 +1,5 @@
 /** The versioned, bounded wire format. Incoming bytes are untrusted. */
-import { type HostId, hostId, readWire, type WireReader, WireWriter } from '@base-kv/base/internal'
+import { type HostId, hostId, readWire, type WireReader, WireWriter } from '@base-kv/base'
 import type { Entry, Part } from './owned-map.ts'
 import { EDITS_MAX, type Register, REGISTERS_MAX } from './registers.ts'
 

@@ -1,8 +1,8 @@
 /** Replicas whose messages the test can deliver, drop, duplicate and reorder. */
-import { type HostId, hostId, type Random } from '@base-kv/base/internal'
-import { HybridClock } from '@base-kv/hlc/internal'
-import { seededRandom } from '@base-kv/test-kit/internal'
-import { defaultReplicatorOptions, Replicator } from '../src/internal.ts'
+import { type HostId, hostId, type Random } from '@base-kv/base'
+import { HybridClock } from '@base-kv/hlc'
+import { seededRandom } from '@base-kv/test-kit'
+import { defaultReplicatorOptions, Replicator } from '../src/index.ts'
 
 export interface Replica {
   readonly host: HostId

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { fuzz } from '@base-kv/test-kit/internal'
+import { fuzz } from '@base-kv/test-kit'
 import { Cluster } from './cluster.ts'
 
 test('messages between replicated maps crash nothing and stay bounded', async () => {

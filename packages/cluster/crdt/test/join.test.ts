@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
-import { hostId } from '@base-kv/base/internal'
+import { hostId } from '@base-kv/base'
 import * as fc from 'fast-check'
-import { type Entry, OwnedMap, type Register, Registers } from '../src/internal.ts'
+import { type Entry, OwnedMap, type Register, Registers } from '../src/index.ts'
 
 const sizeOf = (key: string, { value }: Entry) => key.length + (value?.length ?? 0)
 

@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals'
-import { hostId } from '@base-kv/base/internal'
-import { HybridClock } from '@base-kv/hlc/internal'
-import { seededRandom } from '@base-kv/test-kit/internal'
+import { hostId } from '@base-kv/base'
+import { HybridClock } from '@base-kv/hlc'
+import { seededRandom } from '@base-kv/test-kit'
 import * as fc from 'fast-check'
-import { defaultReplicatorOptions, Replicator } from '../src/internal.ts'
+import { defaultReplicatorOptions, Replicator } from '../src/index.ts'
 import { encodeMessage } from '../src/wire.ts'
 import { Cluster } from './cluster.ts'
 

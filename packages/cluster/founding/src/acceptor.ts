@@ -3,7 +3,7 @@
  * highest that it has promised, and reports its last accepted proposal. Its state must be durable before a response
  * reveals it.
  */
-import type { HostId, RangeId, StoreId } from '@base-kv/base/internal'
+import type { HostId, RangeId, StoreId } from '@base-kv/base'
 
 /** A proposal number. Host IDs are unique to one run of a process, so no two proposers share a ballot. */
 export interface Ballot {

@@ -10,7 +10,7 @@
  * A proposer polls the members until enough have joined, then runs the prepare and accept phases. The first candidate
  * voter proposes immediately. The others wait, so that proposers rarely compete.
  */
-import { assert, type HostId, type Random, type RangeId, type StoreId } from '@base-kv/base/internal'
+import { assert, type HostId, type Random, type RangeId, type StoreId } from '@base-kv/base'
 import { isQuorum, type Participant } from './quorum.ts'
 import {
   type Ballot,

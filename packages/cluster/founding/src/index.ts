@@ -1,12 +1,17 @@
-/** The released API of this package. The list does not grow. */
-// prettier-ignore
+/** Agreement on a service's first range. Start with bootstrapper.ts. */
 export {
-  type AcceptorState, applyRequest, type Ballot, type BootstrapDeps, type BootstrapOptions, Bootstrapper,
-  type BootstrapRequest, type BootstrapResponse, emptyAcceptorState, type FirstRange, isQuorum, type OutgoingRequest,
-  type Participant,
-} from './internal.ts'
-// prettier-ignore
+  type BootstrapResponse,
+  type OutgoingRequest,
+  Bootstrapper,
+  type BootstrapDeps,
+  type BootstrapOptions,
+} from './bootstrapper.ts'
+export { type Participant, isQuorum } from './quorum.ts'
 export {
-  type Answer, type Asked, Founding, type FoundingDeps, type FoundingOptions, mayDecide, noPromises, type Party,
-  type Promises, promisesAfter, type Question,
-} from './released.ts'
+  type Ballot,
+  type FirstRange,
+  emptyAcceptorState,
+  type AcceptorState,
+  applyRequest,
+  type BootstrapRequest,
+} from './acceptor.ts'

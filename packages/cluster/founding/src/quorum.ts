@@ -6,7 +6,7 @@
  * - For each of its members, it contains a majority of that member's seeds, counting the member itself. If all nodes
  *   have the same seeds, any two quorums then share one, however many nodes were started.
  */
-import type { HostId } from '@base-kv/base/internal'
+import type { HostId } from '@base-kv/base'
 
 export interface Participant {
   readonly host: HostId

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import * as fc from 'fast-check'
-import { type HostId, hostId } from '@base-kv/base/internal'
-import { isQuorum, type Participant } from '../src/internal.ts'
+import { type HostId, hostId } from '@base-kv/base'
+import { isQuorum, type Participant } from '../src/index.ts'
 
 const party = (host: string, ...seeds: (string | null)[]): Participant => ({
   host: hostId(host),

@@ -1,5 +1,3 @@
-/** The released API of this package. The list does not grow. */
-// prettier-ignore
-export {
-  type Admission, type Eviction, type Hello, isEpoch, MEMBERS_FILE, type MemberStore, NodeIdentity, restoredMembersFile,
-} from './internal.ts'
+/** cluster/identity: which cluster a node belongs to, and which process may act for a store. Start with node-identity.ts. */
+export { isEpoch, MEMBERS_FILE, type MemberStore, restoredMembersFile } from './members-file.ts'
+export { type Admission, type Eviction, type Hello, NodeIdentity } from './node-identity.ts'

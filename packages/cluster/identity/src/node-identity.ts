@@ -2,8 +2,8 @@
  * Decides, in the peer handshake, whether another process may exchange Raft messages with this node, and whether this node
  * must stop. See the package README for the rules and their limits.
  */
-import { type Clock, type HostId, KvError, type Log, parseStoreId } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import { type Clock, type HostId, KvError, type Log, parseStoreId } from '@base-kv/base'
+import type { v1 } from '@base-kv/protocol'
 import { descendsFrom, latestRun, type Lineage, lostLineage, withRun } from './lineage.ts'
 import { emptyState, type Fence, formatState, isEpoch, type MemberStore, parseState } from './members-file.ts'
 

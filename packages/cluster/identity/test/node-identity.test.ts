@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto'
 import { setImmediate as settle } from 'node:timers/promises'
 import { beforeEach, describe, expect, test } from '@jest/globals'
-import { hostId, silentLog } from '@base-kv/base/internal'
-import { type Hello, NodeIdentity, restoredMembersFile } from '../src/internal.ts'
+import { hostId, silentLog } from '@base-kv/base'
+import { type Hello, NodeIdentity, restoredMembersFile } from '../src/index.ts'
 
 interface Disk {
   node: string

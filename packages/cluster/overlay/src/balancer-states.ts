@@ -1,6 +1,6 @@
 /** Publishes balancer state in the replicated maps, beside the landscape entries. */
-import type { HostId } from '@base-kv/base/internal'
-import type { OwnedMaps } from '@base-kv/crdt/internal'
+import type { HostId } from '@base-kv/base'
+import type { OwnedMaps } from '@base-kv/crdt'
 
 const PREFIX = 'b/'
 

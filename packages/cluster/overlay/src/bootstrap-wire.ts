@@ -1,7 +1,7 @@
 /** Converts bootstrap requests and responses to and from protobuf. Malformed input decodes to undefined. */
-import { hostId, type HostId, parseRangeId, parseStoreId, type RangeId } from '@base-kv/base/internal'
-import type { BootstrapResponse, Ballot, FirstRange, BootstrapRequest } from '@base-kv/founding/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { hostId, type HostId, parseRangeId, parseStoreId, type RangeId } from '@base-kv/base'
+import type { BootstrapResponse, Ballot, FirstRange, BootstrapRequest } from '@base-kv/founding'
+import { v1 } from '@base-kv/protocol'
 
 const VOTERS_MAX = 64
 /** Allows one ballot per second for 30 years. A higher round is malformed: it would leave no room for later ones. */

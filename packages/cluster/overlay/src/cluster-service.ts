@@ -1,7 +1,7 @@
 /** The gRPC service basekv.v1.Cluster: members and landscape as this node sees them, for people and tools. */
-import { KvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { ServiceTable } from '@base-kv/rpc/internal'
+import { KvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { ServiceTable } from '@base-kv/rpc'
 import type { Overlay } from './overlay.ts'
 
 /** How many departed members are listed. */

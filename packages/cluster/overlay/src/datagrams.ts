@@ -1,7 +1,7 @@
 /** The UDP socket, on the same port as gRPC. Packets that cannot be sent are dropped. */
 import { createSocket, type Socket } from 'node:dgram'
 import { isIPv6 } from 'node:net'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { type HostNames, splitAddress } from './host-names.ts'
 
 export interface Datagrams {

@@ -12,14 +12,14 @@ import {
   type Random,
   rangeId,
   type StoreId,
-} from '@base-kv/base/internal'
+} from '@base-kv/base'
 import {
   type OutgoingRequest,
   type FirstRange,
   Bootstrapper,
   emptyAcceptorState,
   type AcceptorState,
-} from '@base-kv/founding/internal'
+} from '@base-kv/founding'
 import { decodeResponse, decodeRequest, encodeResponse, encodeRequest } from './bootstrap-wire.ts'
 import type { DurableFile } from './durable-file.ts'
 

@@ -6,9 +6,9 @@
  * and after a delay if it is dead, since it may only be slow. This needs no writes, and anti-entropy restores the
  * entries if the owner returns.
  */
-import type { HostId, Random } from '@base-kv/base/internal'
-import { type Change, defaultReplicatorOptions, Replicator } from '@base-kv/crdt/internal'
-import type { HybridClock } from '@base-kv/hlc/internal'
+import type { HostId, Random } from '@base-kv/base'
+import { type Change, defaultReplicatorOptions, Replicator } from '@base-kv/crdt'
+import type { HybridClock } from '@base-kv/hlc'
 import {
   type Member,
   type MemberEvent,
@@ -16,7 +16,7 @@ import {
   type SwimOptions,
   type SwimOutput,
   USER_BYTES_MAX,
-} from '@base-kv/swim/internal'
+} from '@base-kv/swim'
 
 const DEAD_KEPT_MS = 60_000
 

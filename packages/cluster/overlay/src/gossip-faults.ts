@@ -1,6 +1,6 @@
 /** The reasons, other than being down, why this node cannot gossip with an address. */
-import type { Clock, KvError } from '@base-kv/base/internal'
-import { defaultSwimTiming } from '@base-kv/swim/internal'
+import type { Clock, KvError } from '@base-kv/base'
+import { defaultSwimTiming } from '@base-kv/swim'
 
 /** A fault must stay listed until the next attempt to reach its seed has ended. */
 const KEPT_MS = 2.5 * defaultSwimTiming.seedRetryMaxMs

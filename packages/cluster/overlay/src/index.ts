@@ -1,8 +1,14 @@
-/** The released API of this package. The list does not grow. */
-// prettier-ignore
-export {
-  type BalancerState, clusterService, type CoreOutput, type Datagrams, type DatagramsOpener, type DescribedRange,
-  type DescribedStore, differsForGossip, type DurableFile, GossipCore, type GossipCoreOptions, initialProposals,
-  type LandscapeStore, type LandscapeView, openDatagrams, Overlay, type OverlayDeps, type OverlayOptions,
-} from './internal.ts'
-export { type KeptFile, type LandscapePicture, type PicturedStore } from './released.ts'
+/** cluster/overlay: the cluster as one node sees it. Start with overlay.ts. */
+export type { BalancerState } from './balancer-states.ts'
+export { clusterService } from './cluster-service.ts'
+export { type Datagrams, type DatagramsOpener, openDatagrams } from './datagrams.ts'
+export { type CoreOutput, GossipCore, type GossipCoreOptions } from './gossip-core.ts'
+export type { GossipFault } from './gossip-faults.ts'
+export { PROBE_PATH } from './gossip-service.ts'
+export type { DurableFile } from './durable-file.ts'
+export { type DescribedRange, type DescribedStore, LandscapeWriter } from './landscape-entries.ts'
+export { differs as differsForGossip, isReplicaDue, isStoreDue } from './statistics-changes.ts'
+export type { LandscapeView, LandscapeStore } from './landscape-builder.ts'
+export type { OverlayDeps, OverlayOptions } from './options.ts'
+export { Overlay } from './overlay.ts'
+export { initialProposals, mergedOverrides } from './overrides-file.ts'

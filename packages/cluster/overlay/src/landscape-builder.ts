@@ -2,9 +2,9 @@
  * Builds an immutable landscape from the CRDT maps. After a restart, two hosts may describe one store: a live host
  * wins, then the newer map. Only changed entries are decoded, because there may be tens of thousands of ranges.
  */
-import type { HostId, StoreId } from '@base-kv/base/internal'
-import type { OwnedMap, OwnedMaps } from '@base-kv/crdt/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import type { HostId, StoreId } from '@base-kv/base'
+import type { OwnedMap, OwnedMaps } from '@base-kv/crdt'
+import { v1 } from '@base-kv/protocol'
 import { type DescribedRange, type DescribedStore, parseEntryKey } from './landscape-entries.ts'
 
 export interface LandscapeStore {

@@ -7,7 +7,7 @@
  *
  * N is the store's index on its host. Fields implied by the key or the store are omitted to save space.
  */
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 import { isReplicaDue, isStoreDue, PUBLISH_PAUSE_MS, type Publication } from './statistics-changes.ts'
 
 export type DescribedStore = v1.StoreDescriptor.$Properties

@@ -1,6 +1,6 @@
 /** Logs membership changes and rejections by peers. */
-import type { Log } from '@base-kv/base/internal'
-import type { Member } from '@base-kv/swim/internal'
+import type { Log } from '@base-kv/base'
+import type { Member } from '@base-kv/swim'
 
 const REFUSALS_MAX = 1_000
 

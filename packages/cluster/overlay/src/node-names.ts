@@ -1,6 +1,6 @@
 /** The node name of each host, from its store descriptors. Names are kept for a while after a host leaves. */
-import type { HostId } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import type { HostId } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import { parseEntryKey } from './landscape-entries.ts'
 
 const NAMES_MAX = 4_096

@@ -4,10 +4,10 @@
  * The node calls `changed` to republish its descriptors, and receives `onChange` when membership or the landscape
  * changes. Data consistency never depends on gossip.
  */
-import { type HostId, KvError, type Log, sharedTimes, withResolvers, WorkThrottle } from '@base-kv/base/internal'
-import { HybridClock } from '@base-kv/hlc/internal'
-import { isRefusal, openChannel, type ServiceTable } from '@base-kv/rpc/internal'
-import type { Member } from '@base-kv/swim/internal'
+import { type HostId, KvError, type Log, sharedTimes, withResolvers, WorkThrottle } from '@base-kv/base'
+import { HybridClock } from '@base-kv/hlc'
+import { isRefusal, openChannel, type ServiceTable } from '@base-kv/rpc'
+import type { Member } from '@base-kv/swim'
 import { type BalancerState, balancerStates, stateEntryKey } from './balancer-states.ts'
 import { type OverrideOutcome, Overrides } from './overrides.ts'
 import { type Datagrams, openDatagrams } from './datagrams.ts'

@@ -2,8 +2,8 @@
  * Persists the registers, so that overrides survive a restart of the whole cluster. Changes close together share a
  * write. An unreadable file is logged and quarantined, and the overrides are recovered from other nodes.
  */
-import { hostId, type Log, type Timers } from '@base-kv/base/internal'
-import { type Register, Registers } from '@base-kv/crdt/internal'
+import { hostId, type Log, type Timers } from '@base-kv/base'
+import { type Register, Registers } from '@base-kv/crdt'
 import type { DurableFile } from './durable-file.ts'
 
 const VERSION = 1

@@ -3,9 +3,9 @@
  * disks, so that it survives the loss of the node that accepted it. Gossip gives no acknowledgement, so the write is
  * also sent to a few live members. Each replies with its own registers, which may be newer.
  */
-import { type HostId, KvError, sameBytes } from '@base-kv/base/internal'
-import type { Replicator } from '@base-kv/crdt/internal'
-import type { Member } from '@base-kv/swim/internal'
+import { type HostId, KvError, sameBytes } from '@base-kv/base'
+import type { Replicator } from '@base-kv/crdt'
+import type { Member } from '@base-kv/swim'
 import type { OverridesFile } from './overrides-file.ts'
 
 /** `overtaken`: a newer write won. `notSpread`: it is in effect here, but only one disk is known to have it. */

@@ -2,9 +2,9 @@
  * Gossip's gRPC calls. They use separate channels, so that a snapshot on a peer link cannot delay a probe. Channels
  * close soon after use, since the next call usually goes to another member.
  */
-import { type HostId, hostId, type KvError, type Log, toKvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { ChannelOpener, RpcChannel, TlsOptions } from '@base-kv/rpc/internal'
+import { type HostId, hostId, type KvError, type Log, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { ChannelOpener, RpcChannel, TlsOptions } from '@base-kv/rpc'
 import { CHOOSE_PATH, DELIVER_PATH, FOUND_PATH, PROBE_EPOCH, PROBE_PATH, SYNC_PATH } from './gossip-service.ts'
 import type { Cipher } from './cipher.ts'
 import type { Traffic } from './traffic.ts'

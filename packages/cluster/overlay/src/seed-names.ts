@@ -3,7 +3,7 @@
  * the recovery.
  */
 import { isIPv6 } from 'node:net'
-import type { HostId, Log, Timers } from '@base-kv/base/internal'
+import type { HostId, Log, Timers } from '@base-kv/base'
 import { type HostNames, splitAddress } from './host-names.ts'
 
 const REFRESH_MS = 30_000

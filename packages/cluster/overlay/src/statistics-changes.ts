@@ -3,7 +3,7 @@
  * cluster's size times the rate of changes. A change that could alter a balancer's decision is published within seconds. Others
  * wait the longer the larger the cluster is, which keeps the traffic under steady load about constant.
  */
-import { HINT_WINDOW_MS } from '@base-kv/landscape/internal'
+import { HINT_WINDOW_MS } from '@base-kv/landscape'
 
 export const PUBLISH_PAUSE_MS = HINT_WINDOW_MS
 /** In a cluster of up to this many members, no change waits longer than `PUBLISH_PAUSE_MS`. */

@@ -1,9 +1,9 @@
 import { afterEach, expect, jest, test } from '@jest/globals'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 let currentIp = '127.0.0.2'
 jest.unstable_mockModule('node:dns/promises', () => ({ lookup: async () => [{ address: currentIp, family: 4 }] }))
-const { openDatagrams } = await import('../src/internal.ts')
+const { openDatagrams } = await import('../src/index.ts')
 const { freePort, startNode, stopAll } = await import('./nodes.ts')
 
 afterEach(stopAll)

@@ -1,8 +1,8 @@
 import { networkInterfaces } from 'node:os'
 import { expect, test } from '@jest/globals'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { HostNames } from '../src/host-names.ts'
-import { openDatagrams } from '../src/internal.ts'
+import { openDatagrams } from '../src/index.ts'
 import { freePort } from './nodes.ts'
 
 const hasIPv6 = Object.values(networkInterfaces()).some((list) => list?.some(({ address }) => address === '::1'))

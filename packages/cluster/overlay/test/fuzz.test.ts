@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals'
-import { hostId, rangeId, silentLog, storeId } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { CallContext } from '@base-kv/rpc/internal'
-import { fuzz, seededRandom } from '@base-kv/test-kit/internal'
+import { hostId, rangeId, silentLog, storeId } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { CallContext } from '@base-kv/rpc'
+import { fuzz, seededRandom } from '@base-kv/test-kit'
 import { decodeResponse, decodeRequest, encodeResponse, encodeRequest } from '../src/bootstrap-wire.ts'
 import { FOUND_PATH } from '../src/gossip-service.ts'
-import { Overlay } from '../src/internal.ts'
+import { Overlay } from '../src/index.ts'
 import { Cipher } from '../src/cipher.ts'
 
 const [host, store] = [hostId('h1'), storeId('00000000-0000-4000-8000-000000000001')]

@@ -1,9 +1,9 @@
 /** Overlays on real sockets of this machine, each with the gRPC server that a node has. */
 import { randomInt, randomUUID } from 'node:crypto'
-import { type Clock, hostId, type Log, type LogFields, type Timers } from '@base-kv/base/internal'
-import { type RpcServer, startRpcServer } from '@base-kv/rpc/internal'
-import { freePorts, until } from '@base-kv/test-kit/internal'
-import { type DatagramsOpener, type DescribedStore, Overlay, type OverlayOptions } from '../src/internal.ts'
+import { type Clock, hostId, type Log, type LogFields, type Timers } from '@base-kv/base'
+import { type RpcServer, startRpcServer } from '@base-kv/rpc'
+import { freePorts, until } from '@base-kv/test-kit'
+import { type DatagramsOpener, type DescribedStore, Overlay, type OverlayOptions } from '../src/index.ts'
 
 const realClock: Clock = { monotonicMs: () => performance.now(), wallMs: () => Date.now() }
 const timers: Timers = {

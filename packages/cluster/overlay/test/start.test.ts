@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals'
-import { hostId, rangeId, silentLog, storeId } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { CallContext } from '@base-kv/rpc/internal'
+import { hostId, rangeId, silentLog, storeId } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { CallContext } from '@base-kv/rpc'
 import { decodeResponse, encodeRequest } from '../src/bootstrap-wire.ts'
 import { FOUND_PATH } from '../src/gossip-service.ts'
-import { type DurableFile, Overlay } from '../src/internal.ts'
+import { type DurableFile, Overlay } from '../src/index.ts'
 
 test('a listening node answers no bootstrap request before it has loaded its acceptor state', async () => {
   const host = hostId('h2')

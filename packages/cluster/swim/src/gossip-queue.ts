@@ -2,7 +2,7 @@
  * The broadcast queue. It holds the latest update about each member and retransmits it a bounded number of times. The
  * least transmitted updates go first, so new ones overtake those that most members already have.
  */
-import type { HostId } from '@base-kv/base/internal'
+import type { HostId } from '@base-kv/base'
 import type { Update } from './member.ts'
 
 /** Maximum candidates offered for one packet. It exceeds the number that fit. */

@@ -1,4 +1,4 @@
-import type { HostId } from '@base-kv/base/internal'
+import type { HostId } from '@base-kv/base'
 
 /**
  * - alive: not known to have failed a probe

@@ -10,7 +10,7 @@
  *
  * No rule compares the clocks of different nodes.
  */
-import { assert, type HostId, type Random } from '@base-kv/base/internal'
+import { assert, type HostId, type Random } from '@base-kv/base'
 import type { SwimCounts } from './counts.ts'
 import { GossipQueue } from './gossip-queue.ts'
 import type { Member, MemberState, Update } from './member.ts'

@@ -1,4 +1,4 @@
-import type { HostId } from '@base-kv/base/internal'
+import type { HostId } from '@base-kv/base'
 
 export interface SwimOptions {
   /** Identifies this process; new at every start. */

@@ -1,4 +1,4 @@
-import type { HostId } from '@base-kv/base/internal'
+import type { HostId } from '@base-kv/base'
 import type { Member } from './member.ts'
 
 export type MemberEvent =

@@ -2,7 +2,7 @@
  * Round-robin probe order, shuffled after each pass. Unlike random selection, this probes every member at least once in
  * 2n - 1 periods. A new member gets a random position in the rest of the current pass.
  */
-import type { HostId, Random } from '@base-kv/base/internal'
+import type { HostId, Random } from '@base-kv/base'
 
 export class ProbeOrder {
   readonly #random: Random

@@ -2,7 +2,7 @@
  * Probes in flight. If a direct ping times out, it is repeated through helpers (ping-req) and over the reliable channel
  * in parallel. The target is suspected only if all of these fail, so a single lost packet has no effect.
  */
-import type { HostId, Random } from '@base-kv/base/internal'
+import type { HostId, Random } from '@base-kv/base'
 import type { SwimCounts } from './counts.ts'
 import type { LocalHealth } from './local-health.ts'
 import type { Member } from './member.ts'

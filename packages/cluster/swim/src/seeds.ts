@@ -2,7 +2,7 @@
  * The seed addresses. A seed at which no live member is known is retried indefinitely with exponential backoff, so the
  * cluster re-forms after a long partition or after all its members have changed address.
  */
-import type { HostId, Random } from '@base-kv/base/internal'
+import type { HostId, Random } from '@base-kv/base'
 import type { SwimTiming } from './options.ts'
 
 interface Seed {

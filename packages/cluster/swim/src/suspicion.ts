@@ -2,7 +2,7 @@
  * The suspicion timeout (Lifeguard, section IV-B). It starts long, because a single suspecting member may itself be
  * faulty, and shrinks as other members confirm the suspicion: by their own probes, or in the table that they sync.
  */
-import type { HostId } from '@base-kv/base/internal'
+import type { HostId } from '@base-kv/base'
 import type { SwimTiming } from './options.ts'
 
 export class Suspicion {

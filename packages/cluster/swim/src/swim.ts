@@ -10,7 +10,7 @@
  *
  * Raft safety never depends on this failure detector: a member that is dead here may still lead a range.
  */
-import { type HostId, PauseDetector, type Random } from '@base-kv/base/internal'
+import { type HostId, PauseDetector, type Random } from '@base-kv/base'
 import { SwimCounts } from './counts.ts'
 import { LocalHealth } from './local-health.ts'
 import type { Member, Update } from './member.ts'

@@ -3,7 +3,7 @@
  * identifies packets that another cluster sends to a reused address. Datagrams fit PACKET_BYTES_MAX; only syncs, which
  * use the reliable channel, are larger.
  */
-import { type HostId, hostId, readWire, type WireReader, wireTextBytes, WireWriter } from '@base-kv/base/internal'
+import { type HostId, hostId, readWire, type WireReader, wireTextBytes, WireWriter } from '@base-kv/base'
 import type { MemberState, Update } from './member.ts'
 
 const WIRE_VERSION = 1

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
-import { hostId } from '@base-kv/base/internal'
-import { fuzz, seededRandom } from '@base-kv/test-kit/internal'
-import { Swim } from '../src/internal.ts'
+import { hostId } from '@base-kv/base'
+import { fuzz, seededRandom } from '@base-kv/test-kit'
+import { Swim } from '../src/index.ts'
 import { Network } from './network.ts'
 
 test('gossip packets crash nothing, and leave the members as they are', async () => {

@@ -1,7 +1,7 @@
 /** A seeded in-memory network with configurable delay, loss and partitions. */
-import { type HostId, hostId, type Random } from '@base-kv/base/internal'
-import { seededRandom } from '@base-kv/test-kit/internal'
-import { type Member, type MemberEvent, Swim, type SwimTiming } from '../src/internal.ts'
+import { type HostId, hostId, type Random } from '@base-kv/base'
+import { seededRandom } from '@base-kv/test-kit'
+import { type Member, type MemberEvent, Swim, type SwimTiming } from '../src/index.ts'
 
 export interface Node {
   readonly swim: Swim

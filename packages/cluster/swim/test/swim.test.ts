@@ -1,4 +1,4 @@
-import { hostId } from '@base-kv/base/internal'
+import { hostId } from '@base-kv/base'
 import { describe, expect, test } from '@jest/globals'
 import type { Update } from '../src/member.ts'
 import type { Node } from './network.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { hostId } from '@base-kv/base/internal'
+import { hostId } from '@base-kv/base'
 import { decodePacket, encodePacket, type Packet, PACKET_BYTES_MAX, SYNC_BYTES_MAX } from '../src/wire.ts'
 
 const header = { cluster: 'test', epoch: 7n, host: hostId('me'), address: 'n1:7701', incarnation: 3 }

@@ -1,14 +1,36 @@
-/** The released API of this package. The list does not grow. */
-// prettier-ignore
-export {
-  ADMIN_PORT_OFFSET, type Applied, armKillPoint, assert, AssertionError, type Boundary, type Clock, codeWord,
-  coerceQuantities, coerceQuantity, compareEnds, compareKeys, compareStarts, contains, covers, DEFAULT_MEMORY_BYTES,
-  errorCodes, formatSize, hostId, type HostId, intersect, isDurationName, keyAfter, killPoint, type KillPoint,
-  killPoints, KvError, type KvErrorCode, type KvErrorOptions, lastKeyBefore, LATENCY_BOUNDS_MS, LatencyHistogram,
-  limits, type Log, type LogFields, logIndex, type LogIndex, memoryShares, type MemoryShares, nearest, needsUpgrade,
-  nextSteps, parseDurationMs, parseNumber, parseRangeId, parseSizeBytes, parseStoreId, PendingMap, prefixEnd,
-  type Random, rangeId, type RangeId, rangeIdFromBytes, rangeIdToBytes, readWire, refuseDuplicateFields, replicaId,
-  type ReplicaId, type Resolvers, sameBoundary, sameBytes, silentLog, SlidingList, storeId, type StoreId,
-  storeIdFromBytes, storeIdToBytes, term, type Term, type Timers, toKvError, unreachable, wholeKeySpace, WireReader,
-  wireTextBytes, WireWriter, withResolvers, WorkThrottle,
-} from './internal.ts'
+/** foundation/base: shared types and utilities. Pure: no Node.js APIs, timers or randomness. */
+export * from './assert.ts'
+export * from './counter-sum.ts'
+export * from './time-and-random.ts'
+export * from './endpoint-failures.ts'
+export * from './error-reasons.ts'
+export * from './errors.ts'
+export * from './system-errors.ts'
+export * from './ids.ts'
+export * from './in-parallel.ts'
+export * from './key-range.ts'
+export * from './kill-point.ts'
+export * from './latency-histogram.ts'
+export * from './limits.ts'
+export * from './log.ts'
+export * from './nearest.ts'
+export * from './overridden-options.ts'
+export * from './pause-detector.ts'
+export * from './range-names.ts'
+export * from './pending-map.ts'
+export * from './ports.ts'
+export * from './progress-timer.ts'
+export * from './retry.ts'
+export * from './show-bytes.ts'
+export * from './sliding-list.ts'
+export * from './suggested-commands.ts'
+export * from './units.ts'
+export * from './wait.ts'
+export * from './wire-bytes.ts'
+export * from './needs-upgrade.ts'
+export * from './with-resolvers.ts'
+export * from './memory-shares.ts'
+export * from './work-throttle.ts'
+export { refuseDuplicateFields } from './duplicate-fields.ts'
+export { diskSize } from './disk-size.ts'
+export { usableMemoryBytes } from './usable-memory.ts'

@@ -1,7 +1,7 @@
 /** An error's reason reaches its caller, from a node that sends it and from one that does not. */
 import { inspect } from 'node:util'
 import { expect } from '@jest/globals'
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 import {
   type ClusterNode,
   noBalancers,
@@ -13,8 +13,8 @@ import {
   startNodes,
   test,
 } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
-import { KvError, limits, receivedReason, toKvError } from '../src/internal.ts'
+import { until } from '@base-kv/test-kit'
+import { KvError, limits, receivedReason, toKvError } from '../src/index.ts'
 
 const reasonOf = (call: Promise<unknown>) =>
   call.then(

@@ -8,7 +8,7 @@ import {
   storeId,
   storeIdFromBytes,
   storeIdToBytes,
-} from '@base-kv/base/internal'
+} from '@base-kv/base'
 
 describe('ids', () => {
   test('a range ID round-trips through text and bytes', async () => {

@@ -9,7 +9,7 @@ import {
   lastKeyBefore,
   limits,
   prefixEnd,
-} from '@base-kv/base/internal'
+} from '@base-kv/base'
 
 const key = fc.uint8Array({ maxLength: 4 })
 const boundary = fc

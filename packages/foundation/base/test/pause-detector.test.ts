@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { PauseDetector } from '../src/internal.ts'
+import { PauseDetector } from '../src/index.ts'
 
 test('a gap of the given length is a pause, and is reported once', () => {
   const pauses = new PauseDetector(100)

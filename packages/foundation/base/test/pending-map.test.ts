@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
-import { retainedBytes } from '@base-kv/test-kit/internal'
-import { PendingMap } from '../src/internal.ts'
+import { retainedBytes } from '@base-kv/test-kit'
+import { PendingMap } from '../src/index.ts'
 
 test('a value is taken once, also during an iteration', () => {
   const map = new PendingMap<number, number[]>()

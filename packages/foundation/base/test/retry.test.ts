@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { errorCodes, isRetryable, isRetryableIfIdempotent, KvError, retry } from '../src/internal.ts'
+import { errorCodes, isRetryable, isRetryableIfIdempotent, KvError, retry } from '../src/index.ts'
 
 const codesOf = (predicate) => Object.keys(errorCodes).filter((code) => predicate(new KvError(code, '')))
 

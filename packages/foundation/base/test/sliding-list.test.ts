@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { expect, test } from '@jest/globals'
-import { SlidingList } from '@base-kv/base/internal'
+import { SlidingList } from '@base-kv/base'
 import * as fc from 'fast-check'
 
 test('behaves like an array under any sequence of push, pop and shift', async () => {

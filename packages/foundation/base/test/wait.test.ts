@@ -1,5 +1,5 @@
 import { expect, jest, test } from '@jest/globals'
-import { pollUntil, withTimeout } from '../src/internal.ts'
+import { pollUntil, withTimeout } from '../src/index.ts'
 
 jest.useFakeTimers()
 const deps = {

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { WorkThrottle } from '../src/internal.ts'
+import { WorkThrottle } from '../src/index.ts'
 
 function pausesAfter(...durationsMs: number[]) {
   const throttle = new WorkThrottle({ factor: 50, minMs: 200 })

@@ -3,7 +3,7 @@
  * bits of Unix milliseconds and a 16-bit counter, kept as two numbers to avoid bigint arithmetic. A counter overflow
  * increments the milliseconds, so the clock never waits.
  */
-import { assert, type Clock } from '@base-kv/base/internal'
+import { assert, type Clock } from '@base-kv/base'
 
 export interface HlcTimestamp {
   readonly ms: number

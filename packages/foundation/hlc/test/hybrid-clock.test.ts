@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import * as fc from 'fast-check'
-import { compareHlc, HybridClock, hlcFromBigint, hlcToBigint } from '@base-kv/hlc/internal'
+import { compareHlc, HybridClock, hlcFromBigint, hlcToBigint } from '@base-kv/hlc'
 
 const at = (walls: number[]) => {
   let i = 0

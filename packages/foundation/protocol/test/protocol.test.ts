@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 import protobuf from 'protobufjs/minimal.js'
 
 test('importing the package leaves protobufjs as the host application configured it', () => {

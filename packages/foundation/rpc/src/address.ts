@@ -1,4 +1,4 @@
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { isIPv6 } from 'node:net'
 
 export interface Address {

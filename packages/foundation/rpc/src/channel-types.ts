@@ -1,4 +1,4 @@
-import type { KvError, Log } from '@base-kv/base/internal'
+import type { KvError, Log } from '@base-kv/base'
 import type { ClientTlsOptions } from './tls-options.ts'
 
 /** Supplies the current bearer token. It is called often, so it should keep a token until shortly before that expires. */

@@ -1,5 +1,5 @@
 /** A client's channel to one address. It connects on first use, and again after the connection is lost. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { isLoopback, parseAddress } from './address.ts'
 import type { BidiEvents, CallOptions, ChannelOptions, ClientBidi, RpcChannel } from './channel-types.ts'
 import { ClientCall } from './client-call.ts'

@@ -5,7 +5,7 @@
  * A failure before the generator has run is therefore `Unreachable`: certainly not applied. Afterwards, a failure
  * without a status from base-kv has an unknown outcome, unless the server refused the stream unprocessed.
  */
-import { AssertionError, KvError, toKvError } from '@base-kv/base/internal'
+import { AssertionError, KvError, toKvError } from '@base-kv/base'
 import grpc from '@grpc/grpc-js'
 import { asBuffer } from './as-buffer.ts'
 import type { BidiEvents, CallOptions, ClientBidi } from './channel-types.ts'

@@ -5,7 +5,7 @@
  * byte arrives, the watchdog pings; after `stuckMs` of silence it drops the connection. Unlike the keepalive of grpc-js,
  * it counts any byte as a sign of life and discounts time for which this process was paused.
  */
-import { KvError, limits } from '@base-kv/base/internal'
+import { KvError, limits } from '@base-kv/base'
 import grpc from '@grpc/grpc-js'
 import type { ClientHttp2Session } from 'node:http2'
 import { isDeepStrictEqual } from 'node:util'

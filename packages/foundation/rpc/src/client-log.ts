@@ -1,5 +1,5 @@
 /** Log lines about MQTT clients, for brokers and nodes. Their text is shortened and escaped, and the warnings that they can cause are throttled. */
-import { type Log, type LogFields, silentLog } from '@base-kv/base/internal'
+import { type Log, type LogFields, silentLog } from '@base-kv/base'
 import { throttledWarn } from './throttled-warn.ts'
 
 const TEXT_MAX = 256

@@ -1,5 +1,5 @@
 /** Creates a grpc-js channel whose socket can be destroyed at any stage, and explains why a connection attempt failed. */
-import { dialReason, KvError } from '@base-kv/base/internal'
+import { dialReason, KvError } from '@base-kv/base'
 import grpc from '@grpc/grpc-js'
 import { once } from 'node:events'
 import { isIP, type Socket } from 'node:net'

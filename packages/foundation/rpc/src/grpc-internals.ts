@@ -3,7 +3,7 @@
  * limit, and its keepalive cannot distinguish a slow link from a dead one. The version is pinned, and
  * docs/adr/0004-grpc-on-grpc-js.md lists everything else that this package assumes about it.
  */
-import { assert } from '@base-kv/base/internal'
+import { assert } from '@base-kv/base'
 import grpc from '@grpc/grpc-js'
 import type { ClientHttp2Session, Http2Server, ServerOptions } from 'node:http2'
 

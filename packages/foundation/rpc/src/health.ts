@@ -1,5 +1,5 @@
 /** grpc.health.v1.Health: Check, Watch and List. Its three messages have one field each, so they are encoded inline. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import protobuf from 'protobufjs/minimal.js'
 import type { ReplyStream, ServiceTable } from './service-table.ts'
 

@@ -3,7 +3,7 @@
  * its write once. docs/internals/exactly-once.md explains the protocol.
  */
 import { createHash } from 'node:crypto'
-import { KvError, limits } from '@base-kv/base/internal'
+import { KvError, limits } from '@base-kv/base'
 
 const KEY_CHARS_MAX = 255
 /** A search is repeated only if the range has evicted most of its table meanwhile. */

@@ -1,15 +1,26 @@
-/** The released API of this package. The list does not grow. */
-// prettier-ignore
-export {
-  type Address, type BidiEvents, type BidiHandler, type BidiStream, type CallContext, type CallOptions, canonicalHost,
-  certificateProblem, type ChannelOpener, type ChannelOptions, type ClientBidi, type ClientTlsOptions, createTlsServer,
-  formatAddress, isLoopback, isWildcard, kvErrorFromStatus, listenError, type MemoryServer, openChannel, parseAddress,
-  parseCertificates, type PeerHandlers, type PeerLink, peerService, type PeerServiceOptions, type PeerTiming,
-  type Permit, readTls, type ReplyStream, type RpcChannel, type RpcServer, type RpcServerLimits, type RpcServerOptions,
-  type ServerStreamHandler, type ServiceTable, startRpcServer, statusTrailers, throttledWarn, tlsError, type TlsFiles,
-  type TlsOptions, type Transport, transportOf, type UnaryHandler, type UnaryReply, type Way,
-} from './internal.ts'
-// prettier-ignore
-export {
-  memoryExchange, type MemoryExchange, memoryNetwork, type MemoryNetwork, openPeerLink, type PeerLinkOptions,
-} from './released.ts'
+/** foundation/rpc: the gRPC transport. It carries bytes; callers encode and decode the messages. */
+export * from './address.ts'
+export * from './certificates.ts'
+export type * from './channel-types.ts'
+export { openChannel } from './channel.ts'
+export { type ClientLog, clientLog, safeText } from './client-log.ts'
+export { memoryExchange, type MemoryExchange, type MemoryServer } from './testing/memory-exchange.ts'
+export { memoryNetwork, type MemoryNetwork } from './testing/memory-network.ts'
+export type { Way } from './testing/memory-way.ts'
+export { ANONYMOUS, deriveWriteId, type WriteId, writeOnce } from './idempotency.ts'
+export { isRefusal } from './dial.ts'
+export { openPeerLink } from './peer-link.ts'
+export { peerService, type PeerServiceOptions } from './peer-service.ts'
+export type * from './peer-types.ts'
+export type * from './server-types.ts'
+export { listenError } from './listener.ts'
+export { startRpcServer } from './server.ts'
+export type * from './service-table.ts'
+export { kvErrorFromStatus, statusTrailers } from './status.ts'
+export * from './tls-options.ts'
+export { throttledWarn } from './throttled-warn.ts'
+export { certificateProblem } from './tls-diagnosis.ts'
+export { tokenOptions } from './token-function.ts'
+export { RENEWAL_METADATA, RENEWAL_PATH } from './token-renewal.ts'
+export { createTlsServer, transportOf } from './tls-server.ts'
+export { pullSnapshotPath } from './peer-wire.ts'

@@ -2,7 +2,7 @@
  * Tests whether the network carries appends to a peer in time. Keepalives do not show that: they pass a link that drops
  * large packets, and nothing times them. Probes have a connection of their own, because on such a link they stall it.
  */
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 import type { RpcChannel } from './channel-types.ts'
 import type { PeerLinkOptions } from './peer-types.ts'
 import { probePath } from './peer-wire.ts'

@@ -4,7 +4,7 @@
  * At the limit, a new connection replaces the one that has been idle longest. If none is idle, it is admitted to a small
  * reserve on which only other nodes are served, so clients cannot lock a node's peers out.
  */
-import { KvError, type Log } from '@base-kv/base/internal'
+import { KvError, type Log } from '@base-kv/base'
 import { once } from 'node:events'
 import * as net from 'node:net'
 import * as tls from 'node:tls'

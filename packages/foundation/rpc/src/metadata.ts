@@ -2,7 +2,7 @@
  * Call metadata. `store_name`, `client_id` and `idempotency_key` also have hyphenated spellings, because proxies such as
  * nginx drop headers with underscores. Clients send both spellings and servers accept either.
  */
-import { KvError, nearest } from '@base-kv/base/internal'
+import { KvError, nearest } from '@base-kv/base'
 import grpc from '@grpc/grpc-js'
 import type { IncomingHttpHeaders } from 'node:http2'
 

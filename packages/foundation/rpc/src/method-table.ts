@@ -1,5 +1,5 @@
 /** Indexes a server's service tables by path, so that dispatching a call takes one lookup. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import type { BidiHandler, ServerStreamHandler, ServiceTable, UnaryHandler } from './service-table.ts'
 
 const INTERNAL_PATH = /^\/basekv\.v1\.(?:Peer|Gossip)\//

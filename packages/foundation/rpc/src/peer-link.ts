@@ -9,8 +9,8 @@
  * The silence timeout is a last resort: a crashed peer's sockets close, which ends the stream and calls `onDown` at
  * once.
  */
-import { KvError, limits, toKvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { KvError, limits, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import { openChannel } from './channel.ts'
 import type { ChannelOpener, ChannelOptions, ClientBidi, RpcChannel } from './channel-types.ts'
 import { LinkProbe } from './link-probe.ts'

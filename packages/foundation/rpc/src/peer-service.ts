@@ -1,5 +1,5 @@
-import { KvError, limits, type Log } from '@base-kv/base/internal'
-import { PACKED_FRAME_TAG, v1 } from '@base-kv/protocol/internal'
+import { KvError, limits, type Log } from '@base-kv/base'
+import { PACKED_FRAME_TAG, v1 } from '@base-kv/protocol'
 import type { PeerHandlers, PeerTiming } from './peer-types.ts'
 import {
   controlPath,

@@ -1,5 +1,5 @@
-import type { Log } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import type { Log } from '@base-kv/base'
+import type { v1 } from '@base-kv/protocol'
 import type { TlsOptions } from './tls-options.ts'
 
 export interface PeerLinkOptions {

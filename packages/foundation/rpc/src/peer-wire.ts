@@ -1,5 +1,5 @@
 /** Definitions shared by peer-link.ts and peer-service.ts. */
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 import type { PeerTiming } from './peer-types.ts'
 
 export const helloPath = '/basekv.v1.Peer/Hello'

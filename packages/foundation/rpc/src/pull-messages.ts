@@ -1,4 +1,4 @@
-import type { KvError } from '@base-kv/base/internal'
+import type { KvError } from '@base-kv/base'
 import type { BidiEvents, ClientBidi } from './channel-types.ts'
 
 /** Adapts a call to an async iterable with backpressure. The call starts with the iteration. */

@@ -2,8 +2,8 @@
  * Server reflection (v1 and v1alpha) over the descriptors generated from proto/. @grpc/reflection is not used because
  * it rebuilds descriptors from protobufjs types, and other protobuf implementations reject the result.
  */
-import { KvError, toKvError } from '@base-kv/base/internal'
-import { type ProtoFile, protoFiles, reflectionSchema } from '@base-kv/protocol/internal'
+import { KvError, toKvError } from '@base-kv/base'
+import { type ProtoFile, protoFiles, reflectionSchema } from '@base-kv/protocol'
 import grpc from '@grpc/grpc-js'
 import type { MethodDefinition, ServiceDefinition } from '@grpc/proto-loader'
 import type { BidiHandler, ServiceTable } from './service-table.ts'

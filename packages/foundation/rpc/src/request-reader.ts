@@ -1,5 +1,5 @@
 /** Reads a call's requests from grpc-js one at a time, within the method's size limit and the server's memory budget. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import type grpc from '@grpc/grpc-js'
 import type { ServerHttp2Stream } from 'node:http2'
 import type { ServerConnection } from './listener.ts'

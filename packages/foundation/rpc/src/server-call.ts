@@ -2,7 +2,7 @@
  * Adapts one grpc-js call to the handler interfaces. It uses the interceptor interface of grpc-js instead of its object
  * streams, which buffer 16 messages of any size in each direction; backpressure here counts bytes.
  */
-import { assert, AssertionError, KvError, toKvError } from '@base-kv/base/internal'
+import { assert, AssertionError, KvError, toKvError } from '@base-kv/base'
 import grpc from '@grpc/grpc-js'
 import { constants, type ServerHttp2Stream } from 'node:http2'
 import type { ServerConnection } from './listener.ts'

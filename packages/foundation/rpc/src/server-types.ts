@@ -1,4 +1,4 @@
-import type { KvError, Log } from '@base-kv/base/internal'
+import type { KvError, Log } from '@base-kv/base'
 import type { CallContext, Permit, ServiceTable } from './service-table.ts'
 import type { TlsOptions } from './tls-options.ts'
 

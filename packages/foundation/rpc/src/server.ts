@@ -1,5 +1,5 @@
 /** The gRPC server, on grpc-js. Handlers receive and return encoded messages. */
-import { KvError, limits, PendingMap } from '@base-kv/base/internal'
+import { KvError, limits, PendingMap } from '@base-kv/base'
 import grpc from '@grpc/grpc-js'
 import type { Http2Session, IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2'
 import { asBuffer } from './as-buffer.ts'

@@ -2,8 +2,8 @@
  * A server's handlers, by method path ("/basekv.v1.KV/Put"). Requests and replies are encoded messages, so a node that
  * only forwards a request never decodes it.
  */
-import type { KvError } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import type { KvError } from '@base-kv/base'
+import type { v1 } from '@base-kv/protocol'
 
 /** What a connection proves about its client. */
 export interface Transport {

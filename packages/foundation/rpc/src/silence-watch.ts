@@ -1,4 +1,4 @@
-import { PauseDetector } from '@base-kv/base/internal'
+import { PauseDetector } from '@base-kv/base'
 
 /** Measures how long a peer has been silent. A pause of this process restarts the measurement. */
 export class SilenceWatch {

@@ -3,7 +3,7 @@
  * Unreachable), so the trailers `base-kv-code`, `base-kv-hint` and `base-kv-reason` carry the rest. A status without them
  * does not come from base-kv but, say, from a proxy, and proves nothing about whether the request was applied.
  */
-import { errorCodes, KvError, type KvErrorCode, receivedReason } from '@base-kv/base/internal'
+import { errorCodes, KvError, type KvErrorCode, receivedReason } from '@base-kv/base'
 import grpc from '@grpc/grpc-js'
 
 const codeTrailer = 'base-kv-code'

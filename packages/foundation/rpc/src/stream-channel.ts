@@ -1,5 +1,5 @@
 /** The base of all channels. A call with one request is a stream that carries one message. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import type { BidiEvents, CallOptions, ClientBidi, RpcChannel } from './channel-types.ts'
 import { pullMessages } from './pull-messages.ts'
 

@@ -1,4 +1,4 @@
-import type { Log, LogFields } from '@base-kv/base/internal'
+import type { Log, LogFields } from '@base-kv/base'
 
 const WINDOW_MS = 60_000
 const LINES_PER_WINDOW_MAX = 50

@@ -1,5 +1,5 @@
 /** The server side of TLS, shared by gRPC and the admin API. */
-import type { Log } from '@base-kv/base/internal'
+import type { Log } from '@base-kv/base'
 import { constants } from 'node:crypto'
 import type { Socket } from 'node:net'
 import { type Server, type TlsOptions as NodeTlsOptions, TLSSocket } from 'node:tls'

@@ -1,5 +1,5 @@
 /** Bearer tokens that change while a channel is open. */
-import { KvError, type Timers, withTimeout } from '@base-kv/base/internal'
+import { KvError, type Timers, withTimeout } from '@base-kv/base'
 import type { BidiEvents, ChannelOptions, TokenFunction } from './channel-types.ts'
 
 const ANSWER_WITHIN_MS = 10_000

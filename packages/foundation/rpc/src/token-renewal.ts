@@ -2,7 +2,7 @@
  * Keeps a channel's streams open across the expiry of a JSON Web Token. Before it expires, a health check presents the next
  * one, and the server moves the streams of that connection to it. Reopening them instead could lose live MQTT messages.
  */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import type { TokenFunction } from './channel-types.ts'
 import { TIMER_MS_MAX } from './metadata.ts'
 import { askForToken } from './token-function.ts'

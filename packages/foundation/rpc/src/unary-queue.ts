@@ -2,7 +2,7 @@
  * Queues a channel's unary calls beyond a limit. HTTP/2 would queue them too, but nghttp2 1.71 (Node.js 24.23) takes more than
  * 5,000 waiting frames for a flood, and closes the connection.
  */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import type { CallOptions } from './channel-types.ts'
 import { TIMER_MS_MAX } from './metadata.ts'
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { formatAddress, isLoopback, parseAddress } from '../src/internal.ts'
+import { formatAddress, isLoopback, parseAddress } from '../src/index.ts'
 
 test('addresses are parsed and formatted', () => {
   expect(parseAddress('127.0.0.1:7701')).toEqual({ host: '127.0.0.1', port: 7701 })

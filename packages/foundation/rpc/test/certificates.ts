@@ -1,6 +1,6 @@
 /** Makes certificates for tests: the few pieces of DER that X.509 needs, signed with a P-256 key. */
 import { generateKeyPairSync, type KeyObject, randomBytes, sign } from 'node:crypto'
-import type { TlsOptions } from '../src/internal.ts'
+import type { TlsOptions } from '../src/index.ts'
 
 const der = (tag: number, ...parts: Uint8Array[]): Buffer => {
   const content = Buffer.concat(parts)

@@ -3,7 +3,7 @@
  * docs/adr/0004-grpc-on-grpc-js.md. The other side of each connection is plain `node:http2`.
  */
 import { afterEach, describe, expect, jest, test } from '@jest/globals'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import grpc from '@grpc/grpc-js'
 import { once } from 'node:events'
 import { readdirSync, readFileSync } from 'node:fs'

@@ -4,9 +4,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, expect, test } from '@jest/globals'
-import { silentLog } from '@base-kv/base/internal'
-import { until } from '@base-kv/test-kit/internal'
-import { certificateProblem, chainExpiries, openChannel, readTls, startRpcServer } from '../src/internal.ts'
+import { silentLog } from '@base-kv/base'
+import { until } from '@base-kv/test-kit'
+import { certificateProblem, chainExpiries, openChannel, readTls, startRpcServer } from '../src/index.ts'
 import { authority } from './certificates.ts'
 
 const DAY_MS = 86_400_000

@@ -1,7 +1,7 @@
 /** No call, however it behaves and however often, harms other calls or exhausts the server. */
 import { afterEach, expect, test } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { KvError } from '@base-kv/base'
+import { until } from '@base-kv/test-kit'
 import { once } from 'node:events'
 import * as http2 from 'node:http2'
 import { gzipSync } from 'node:zlib'
@@ -11,7 +11,7 @@ import {
   type RpcServerLimits,
   startRpcServer,
   type UnaryHandler,
-} from '../src/internal.ts'
+} from '../src/index.ts'
 import { failure, log } from './support.ts'
 
 const MIB = 1024 * 1024

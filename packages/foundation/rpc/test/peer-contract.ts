@@ -1,9 +1,9 @@
 /** The contract of peer transports. peer-network.test.ts and peer-memory.test.ts run it. */
 import { afterEach, expect, test } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { until } from '@base-kv/test-kit/internal'
-import type { PeerHandlers, PeerLink, PeerLinkOptions, PeerTiming } from '../src/internal.ts'
+import { KvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { until } from '@base-kv/test-kit'
+import type { PeerHandlers, PeerLink, PeerLinkOptions, PeerTiming } from '../src/index.ts'
 import { advance, advanceUntil, useSimulatedTime } from './simulated-time.ts'
 import { log } from './support.ts'
 

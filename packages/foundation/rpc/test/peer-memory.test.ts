@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
-import { v1 } from '@base-kv/protocol/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { v1 } from '@base-kv/protocol'
+import { until } from '@base-kv/test-kit'
 // The released entry point, so that the last test also runs it without the later listeners.
 import { memoryNetwork, openPeerLink, peerService } from '../src/index.ts'
 import { helloPath } from '../src/peer-wire.ts'

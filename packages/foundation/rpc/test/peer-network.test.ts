@@ -1,5 +1,5 @@
 import { describe } from '@jest/globals'
-import { openPeerLink, parseAddress, peerService, startRpcServer } from '../src/internal.ts'
+import { openPeerLink, parseAddress, peerService, startRpcServer } from '../src/index.ts'
 import { peerContract } from './peer-contract.ts'
 import { stallProxy } from './stall-proxy.ts'
 import { log } from './support.ts'

@@ -1,11 +1,11 @@
 /** The server with third-party clients: grpc-js, and sockets that send garbage. */
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import grpc from '@grpc/grpc-js'
 import { once } from 'node:events'
 import * as http2 from 'node:http2'
 import * as net from 'node:net'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import {
   memoryNetwork,
   openChannel,
@@ -13,7 +13,7 @@ import {
   type RpcServer,
   type ServiceTable,
   startRpcServer,
-} from '../src/internal.ts'
+} from '../src/index.ts'
 import { advanceUntil, advanceUntilSettled, useSimulatedTime } from './simulated-time.ts'
 import { failure, log } from './support.ts'
 

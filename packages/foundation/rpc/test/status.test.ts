@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
-import { errorCodes, KvError, type KvErrorCode } from '@base-kv/base/internal'
-import { kvErrorFromStatus, statusTrailers } from '../src/internal.ts'
+import { errorCodes, KvError, type KvErrorCode } from '@base-kv/base'
+import { kvErrorFromStatus, statusTrailers } from '../src/index.ts'
 
 test('every code round-trips with its message and hint', () => {
   for (const code of Object.keys(errorCodes) as KvErrorCode[]) {

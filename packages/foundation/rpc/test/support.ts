@@ -1,4 +1,4 @@
-import { type Log, silentLog } from '@base-kv/base/internal'
+import { type Log, silentLog } from '@base-kv/base'
 
 export const log: Log = silentLog
 

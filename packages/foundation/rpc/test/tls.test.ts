@@ -1,9 +1,9 @@
 import { once } from 'node:events'
 import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { afterEach, describe, expect, test } from '@jest/globals'
-import { openChannel, readTls, startRpcServer, type TlsOptions } from '../src/internal.ts'
+import { openChannel, readTls, startRpcServer, type TlsOptions } from '../src/index.ts'
 import { authority } from './certificates.ts'
 import { failure, log } from './support.ts'
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { KvError, silentLog } from '@base-kv/base/internal'
-import { openChannel, startRpcServer } from '../src/internal.ts'
+import { KvError, silentLog } from '@base-kv/base'
+import { openChannel, startRpcServer } from '../src/index.ts'
 
 let server
 beforeAll(async () => {

@@ -4,7 +4,7 @@ import type { Http2Session } from 'node:http2'
 import type { AddressInfo } from 'node:net'
 import { connect, createServer } from 'node:tls'
 import { expect, test } from '@jest/globals'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { WriteBacklog } from '../src/write-backlog.ts'
 import { authority } from './certificates.ts'
 

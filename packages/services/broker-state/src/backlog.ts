@@ -1,5 +1,5 @@
 /** A backlog is a session's queue while it holds more than `queueMax` messages. */
-import type { v1 } from '@base-kv/protocol/internal'
+import type { v1 } from '@base-kv/protocol'
 
 /** They are part of the log format. */
 export const backlogLimits = {

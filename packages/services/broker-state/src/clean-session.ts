@@ -1,4 +1,4 @@
-import type { v1 } from '@base-kv/protocol/internal'
+import type { v1 } from '@base-kv/protocol'
 
 /**
  * A broker stores an empty session for a clean connection, to record which connection owns the client ID.

@@ -1,5 +1,5 @@
 import type { ServiceCall } from '@base-kv/client/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 
 const names = {
   [v1.Consistency.LINEARIZABLE]: 'linearizable',

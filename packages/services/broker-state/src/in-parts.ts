@@ -2,8 +2,8 @@
  * Divides a multi-item request by range. Each range processes its own items and reports the rest, which are rerouted.
  * Stale boundaries therefore add round trips, but each item is processed once.
  */
-import { type Boundary, contains } from '@base-kv/base/internal'
-import { stateLimits } from '@base-kv/topics/internal'
+import { type Boundary, contains } from '@base-kv/base'
+import { stateLimits } from '@base-kv/topics'
 
 export interface PartsOptions<Item, Result> {
   keyOf(item: Item): Uint8Array

@@ -2,7 +2,7 @@
  * The per-client operations of inbox.store, shared by the library, gRPC service and coprocessor. Their numbers are part
  * of the log format.
  */
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 import type { Codec } from './state-caller.ts'
 
 /** Fields common to all per-client requests. */

@@ -1,7 +1,7 @@
 /** Client for inbox.store: persistent sessions. See proto/basekv/v1/inbox.proto for requests and replies. */
-import { compareEnds, KvError, prefixEnd } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { entityKey, nameText, stateLimits, tenantKey } from '@base-kv/topics/internal'
+import { compareEnds, KvError, prefixEnd } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { entityKey, nameText, stateLimits, tenantKey } from '@base-kv/topics'
 import { consistencyOf } from './consistency.ts'
 import { deliveryCalls, type InboxCall, inboxCalls, InboxCommand, InboxQuery, type OfClient } from './inbox-calls.ts'
 import { inParts } from './in-parts.ts'

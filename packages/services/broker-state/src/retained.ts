@@ -1,6 +1,6 @@
 /** Client for retain.store: retained messages. See proto/basekv/v1/retain.proto for requests and replies. */
-import { v1 } from '@base-kv/protocol/internal'
-import { entityKey, pathOf, TopicsOfFilter } from '@base-kv/topics/internal'
+import { v1 } from '@base-kv/protocol'
+import { entityKey, pathOf, TopicsOfFilter } from '@base-kv/topics'
 import { consistencyOf } from './consistency.ts'
 import { inParts } from './in-parts.ts'
 import { pageWithSome } from './pages.ts'

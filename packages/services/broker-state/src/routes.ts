@@ -1,6 +1,6 @@
 /** Client for dist.worker: subscription routes. See proto/basekv/v1/dist.proto for requests and replies. */
-import { compareKeys } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { compareKeys } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import {
   beyondRange,
   entityKey,
@@ -9,7 +9,7 @@ import {
   stateLimits,
   tenantKey,
   TopicTree,
-} from '@base-kv/topics/internal'
+} from '@base-kv/topics'
 import { inParts } from './in-parts.ts'
 import { pageWithSome } from './pages.ts'
 import { DistCommand, DistQuery } from './service-kinds.ts'

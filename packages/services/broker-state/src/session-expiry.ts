@@ -1,4 +1,4 @@
-import type { v1 } from '@base-kv/protocol/internal'
+import type { v1 } from '@base-kv/protocol'
 import { isCleanSession } from './clean-session.ts'
 
 export const isSessionExpired = (

@@ -1,4 +1,4 @@
-import type { v1 } from '@base-kv/protocol/internal'
+import type { v1 } from '@base-kv/protocol'
 import { type Incarnations, memberRoute, membershipOf } from './shared-topic.ts'
 
 /**

@@ -4,7 +4,7 @@
  * the part after the prefix, so any topic that can be published can reach its groups.
  */
 import { hash } from 'node:crypto'
-import type { v1 } from '@base-kv/protocol/internal'
+import type { v1 } from '@base-kv/protocol'
 
 export interface Membership {
   readonly group: string

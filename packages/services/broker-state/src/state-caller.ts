@@ -1,5 +1,5 @@
 /** Transport to the MQTT services: the client library outside a node, or the gateway inside one. */
-import type { Boundary } from '@base-kv/base/internal'
+import type { Boundary } from '@base-kv/base'
 import type { ServiceCall } from '@base-kv/client/internal'
 
 export interface StateCaller {

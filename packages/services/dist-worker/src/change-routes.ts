@@ -1,9 +1,9 @@
 /** Applies route additions and removals. The result depends only on the stored records and the request, so all replicas agree. */
-import { contains, type KvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { RangeWriter } from '@base-kv/range/internal'
-import { outsideRange } from '@base-kv/serving/internal'
-import { entityKey, pathOf, stateLimits } from '@base-kv/topics/internal'
+import { contains, type KvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { RangeWriter } from '@base-kv/range'
+import { outsideRange } from '@base-kv/serving'
+import { entityKey, pathOf, stateLimits } from '@base-kv/topics'
 import {
   type FilterRecord,
   membersOf,

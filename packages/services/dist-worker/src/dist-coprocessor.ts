@@ -1,8 +1,8 @@
 /** dist.worker: stores routes from topic filters to receivers, and finds those that match a topic. */
-import { type Boundary, type Clock, contains, keyAfter, KvError, prefixEnd, unknownKind } from '@base-kv/base/internal'
-import { DistCommand, DistQuery, SWEEP } from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { type Coprocessor, type RangeReader, type RangeWriter, unknownCommand } from '@base-kv/range/internal'
+import { type Boundary, type Clock, contains, keyAfter, KvError, prefixEnd, unknownKind } from '@base-kv/base'
+import { DistCommand, DistQuery, SWEEP } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
+import { type Coprocessor, type RangeReader, type RangeWriter, unknownCommand } from '@base-kv/range'
 import {
   withDefaults,
   isFirstStep,
@@ -11,7 +11,7 @@ import {
   readMessage,
   checkCursor,
   SweepIndex,
-} from '@base-kv/serving/internal'
+} from '@base-kv/serving'
 import {
   besideEntity,
   checkFilter,
@@ -26,7 +26,7 @@ import {
   tenantKey,
   textOfBytes,
   type TopicLimits,
-} from '@base-kv/topics/internal'
+} from '@base-kv/topics'
 import { type ChangedRecord, changeRoutes, GROUP_MEMBERS_MAX } from './change-routes.ts'
 import { HIGH_FAN_OUT_RECEIVERS, HighFanOutFilters } from './high-fan-out.ts'
 import { FilterShapes } from './filter-shapes.ts'

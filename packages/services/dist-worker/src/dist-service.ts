@@ -1,10 +1,10 @@
 /** The gRPC service basekv.v1.DistWorker. */
-import type { Clock } from '@base-kv/base/internal'
-import { Routes } from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { CallContext, ServiceTable } from '@base-kv/rpc/internal'
-import type { Gateway } from '@base-kv/server/internal'
-import { gatewayCaller, servedCall } from '@base-kv/serving/internal'
+import type { Clock } from '@base-kv/base'
+import { Routes } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
+import type { CallContext, ServiceTable } from '@base-kv/rpc'
+import type { Gateway } from '@base-kv/server'
+import { gatewayCaller, servedCall } from '@base-kv/serving'
 
 export function distService(gateway: Gateway, clock: Clock): ServiceTable {
   const routes = (call: CallContext): Routes =>

@@ -3,8 +3,8 @@
  * shapes, such as `+/status` and `site/+/#`. Each shape gives at most one candidate filter for a topic, which is read by key.
  * This is tuple space search (Srinivasan, Suri and Varghese, "Packet Classification using Tuple Space Search", 1999).
  */
-import type { SeenKey } from '@base-kv/serving/internal'
-import { isHidden, levelsOf, pathOfLevels, type PathText } from '@base-kv/topics/internal'
+import type { SeenKey } from '@base-kv/serving'
+import { isHidden, levelsOf, pathOfLevels, type PathText } from '@base-kv/topics'
 
 /** Across all tenants. Beyond this the index is not used. */
 const SHAPES_MAX = 100_000

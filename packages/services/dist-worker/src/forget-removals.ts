@@ -1,10 +1,10 @@
 /** Garbage collection of route tombstones: the leader finds expired ones in steps, and a command deletes them. */
-import { contains } from '@base-kv/base/internal'
-import { DistCommand } from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { RangeReader, RangeWriter } from '@base-kv/range/internal'
-import { type EndStep, findGarbage } from '@base-kv/serving/internal'
-import { entityOf, readEntityKey, stateLimits, textOfBytes } from '@base-kv/topics/internal'
+import { contains } from '@base-kv/base'
+import { DistCommand } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
+import type { RangeReader, RangeWriter } from '@base-kv/range'
+import { type EndStep, findGarbage } from '@base-kv/serving'
+import { entityOf, readEntityKey, stateLimits, textOfBytes } from '@base-kv/topics'
 import { isExpiredTombstone } from './change-routes.ts'
 import { membersOf, readFilter, type StoredRoute, writeFilter } from './route-record.ts'
 

@@ -2,7 +2,7 @@
  * Tracks high-fan-out filters, as published topics match them. Such a filter gets a range of its own, so that its matches do
  * not delay others. Its routes are never split.
  */
-import { entityText, type PathText, pathOf } from '@base-kv/topics/internal'
+import { entityText, type PathText, pathOf } from '@base-kv/topics'
 import type { Route } from './route-record.ts'
 
 /** Default number of receivers at which a filter has a high fan-out. */

@@ -1,2 +1,3 @@
-/** The released API of this package. The list does not grow. */
-export { DistCoprocessor, distDefaults, type DistDefaults, type DistOptions, distService } from './internal.ts'
+/** services/dist-worker: MQTT subscription routes. Start with dist-coprocessor.ts. */
+export * from './dist-coprocessor.ts'
+export * from './dist-service.ts'

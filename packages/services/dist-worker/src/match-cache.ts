@@ -5,7 +5,7 @@
  * A route can change while a topic is being read from an older view. Such changes are queued and replayed after the read. A
  * change replaces a whole record, so replaying one that the view already contains is harmless.
  */
-import { type PathText, pathIn, TopicTree } from '@base-kv/topics/internal'
+import { type PathText, pathIn, TopicTree } from '@base-kv/topics'
 import type { Route } from './route-record.ts'
 
 /** Across all topics. */

@@ -1,8 +1,8 @@
 /** Finds the routes of topics: in the cache for a repeated single topic, otherwise by reading only matching keys. */
-import { type Boundary, compareStarts, contains, prefixEnd } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { type RangeReader, whenLoaded } from '@base-kv/range/internal'
-import { viewPages } from '@base-kv/serving/internal'
+import { type Boundary, compareStarts, contains, prefixEnd } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { type RangeReader, whenLoaded } from '@base-kv/range'
+import { viewPages } from '@base-kv/serving'
 import {
   belowLevels,
   beyondRange,
@@ -21,7 +21,7 @@ import {
   textOfBytes,
   TopicTree,
   type Walk,
-} from '@base-kv/topics/internal'
+} from '@base-kv/topics'
 import type { HighFanOutFilters } from './high-fan-out.ts'
 import type { FilterShapes } from './filter-shapes.ts'
 import type { MatchCache, RecordRoutes } from './match-cache.ts'

@@ -6,9 +6,9 @@
  * A removed route leaves a tombstone with the removal's incarnation for a while, so that a delayed older addition cannot
  * restore it.
  */
-import { v1 } from '@base-kv/protocol/internal'
-import type { RangeWriter } from '@base-kv/range/internal'
-import { byteText, entityKey, pathIn, pathOf, textOf, topicOf } from '@base-kv/topics/internal'
+import { v1 } from '@base-kv/protocol'
+import type { RangeWriter } from '@base-kv/range'
+import { byteText, entityKey, pathIn, pathOf, textOf, topicOf } from '@base-kv/topics'
 
 export type Route = v1.Route.$Properties
 export type StoredRoute = v1.StoredRoute.$Properties

@@ -1,11 +1,11 @@
 /** Route matching against a model, during sweeps, splits, merges and leadership transfers. */
 import { expect } from '@jest/globals'
-import { allPages, Routes } from '@base-kv/broker-state/internal'
+import { allPages, Routes } from '@base-kv/broker-state'
 import { test } from '@base-kv/sim/stores'
-import { defaultTopicLimits, entityKey, levelsOf, matches, pathOf } from '@base-kv/topics/internal'
+import { defaultTopicLimits, entityKey, levelsOf, matches, pathOf } from '@base-kv/topics'
 import { backgroundWork } from '../../serving/test/background-work.ts'
 import { startService } from '../../serving/test/service-cluster.ts'
-import { DistCoprocessor, distDefaults } from '../src/internal.ts'
+import { DistCoprocessor, distDefaults } from '../src/index.ts'
 
 const takes = (filter: string, topic: string): boolean => matches(levelsOf(pathOf(filter)), levelsOf(pathOf(topic)))
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { levelsOf, matches, pathOf } from '@base-kv/topics/internal'
+import { levelsOf, matches, pathOf } from '@base-kv/topics'
 import * as fc from 'fast-check'
 import { FilterShapes } from '../src/filter-shapes.ts'
 

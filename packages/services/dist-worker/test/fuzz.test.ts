@@ -1,9 +1,9 @@
 import { test } from '@jest/globals'
-import { DistCommand, DistQuery, SWEEP } from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { defaultTopicLimits, entityKey, pathOf, tenantKey } from '@base-kv/topics/internal'
+import { DistCommand, DistQuery, SWEEP } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
+import { defaultTopicLimits, entityKey, pathOf, tenantKey } from '@base-kv/topics'
 import { fuzzService } from '../../serving/test/fuzz-service.ts'
-import { DistCoprocessor, distDefaults } from '../src/internal.ts'
+import { DistCoprocessor, distDefaults } from '../src/index.ts'
 
 test('fuzzed route requests are rejected or applied', async () => {
   const tenant = 't'

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { pathOf } from '@base-kv/topics/internal'
+import { pathOf } from '@base-kv/topics'
 import { MatchCache, type RecordRoutes } from '../src/match-cache.ts'
 import type { Route } from '../src/route-record.ts'
 

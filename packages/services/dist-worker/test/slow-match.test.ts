@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals'
-import { wholeKeySpace } from '@base-kv/base/internal'
-import { DistCommand, DistQuery, SWEEP } from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { MemoryDisk, openMemoryStorage } from '@base-kv/storage/internal'
-import { passingTopicLimits, tenantKey } from '@base-kv/topics/internal'
+import { wholeKeySpace } from '@base-kv/base'
+import { DistCommand, DistQuery, SWEEP } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
+import { MemoryDisk, openMemoryStorage } from '@base-kv/storage'
+import { passingTopicLimits, tenantKey } from '@base-kv/topics'
 import { applied, deps, newReplica, R1 } from '../../../base-kv/storage/test/fixtures.ts'
-import { DistCoprocessor, distDefaults } from '../src/internal.ts'
+import { DistCoprocessor, distDefaults } from '../src/index.ts'
 
 test('a match that waits for the disk finds a filter of a new shape that is added after a sweep', async () => {
   const disks = { log: new MemoryDisk(), data: new MemoryDisk() }

@@ -1,8 +1,8 @@
 /** Every replica answers matches, and none gives an outdated answer or holds up a broker when it is sick. */
 import { expect, jest } from '@jest/globals'
-import { openBrokerState } from '@base-kv/broker-state/internal'
+import { openBrokerState } from '@base-kv/broker-state'
 import { sleep, startNodes, test } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { FilterShapes } from '../src/filter-shapes.ts'
 
 const SERVICE = 'dist.worker'

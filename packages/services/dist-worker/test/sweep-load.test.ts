@@ -1,11 +1,11 @@
 import { expect } from '@jest/globals'
-import { Routes } from '@base-kv/broker-state/internal'
+import { Routes } from '@base-kv/broker-state'
 import { test } from '@base-kv/sim/stores'
-import { defaultTopicLimits, stateLimits } from '@base-kv/topics/internal'
+import { defaultTopicLimits, stateLimits } from '@base-kv/topics'
 import { hintsOf } from '../../serving/test/load-hints.ts'
 import { startService } from '../../serving/test/service-cluster.ts'
 import { sweepAll } from '../../serving/test/sweep.ts'
-import { DistCoprocessor, distDefaults } from '../src/internal.ts'
+import { DistCoprocessor, distDefaults } from '../src/index.ts'
 
 test('finding and forgetting old removals is not load', async () => {
   const options = { topics: defaultTopicLimits, ...distDefaults }

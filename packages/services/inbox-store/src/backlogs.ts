@@ -10,10 +10,10 @@
  * The sizes are kept in memory. After a start, a replica learns of a backlog from the next message for it, and a leader also
  * from its next sweep.
  */
-import { type Boundary, type Clock, contains } from '@base-kv/base/internal'
-import { isLongAbsent } from '@base-kv/broker-state/internal'
-import type { RangeWriter } from '@base-kv/range/internal'
-import type { DiskSpace } from '@base-kv/storage/internal'
+import { type Boundary, type Clock, contains } from '@base-kv/base'
+import { isLongAbsent } from '@base-kv/broker-state'
+import type { RangeWriter } from '@base-kv/range'
+import type { DiskSpace } from '@base-kv/storage'
 import { excessBytesOf, type Session } from './session.ts'
 
 const DISK_SHARE = 0.1

@@ -2,9 +2,9 @@
  * Records which QoS 2 messages each session has received, for the duration of one insert. Publishers are hashed into a
  * fixed number of records per session, each of which evicts its least recent publisher, so no sweep is needed.
  */
-import { type PublishId, recordToken, type SeenTokens } from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { RangeWriter } from '@base-kv/range/internal'
+import { type PublishId, recordToken, type SeenTokens } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
+import type { RangeWriter } from '@base-kv/range'
 import type { SessionKeys } from './inbox-keys.ts'
 
 // Both are part of the log format.

@@ -1,7 +1,7 @@
 /** One write that records a subscriber's acknowledgements and hands out its next messages. Requires level 2. */
-import { usualIdOf } from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { featureLevels, type RangeWriter } from '@base-kv/range/internal'
+import { usualIdOf } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
+import { featureLevels, type RangeWriter } from '@base-kv/range'
 import type { ClientKeys } from './inbox-keys.ts'
 import { isPastExpiry, MessageQueue } from './message-queue.ts'
 import { encodeSession } from './session-record.ts'

@@ -2,8 +2,8 @@
  * Encodes a v1.FetchReply without decoding the stored messages. Each is copied once and its sequence number is
  * appended, which works because protobuf takes the last occurrence of a field.
  */
-import type { Encoder } from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import type { Encoder } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
 
 export interface StoredMessage {
   readonly sequence: number

@@ -1,8 +1,8 @@
 /** Reads a page of a queue, in order, without re-encoding the messages. */
-import { limits } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { RangeReader } from '@base-kv/range/internal'
-import { stateLimits } from '@base-kv/topics/internal'
+import { limits } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { RangeReader } from '@base-kv/range'
+import { stateLimits } from '@base-kv/topics'
 import type { Fetched, StoredMessage } from './fetch-reply.ts'
 import { type ClientKeys, numberAtEnd } from './inbox-keys.ts'
 import { isPastExpiry, markSent } from './message-queue.ts'

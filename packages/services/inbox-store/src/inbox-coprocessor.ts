@@ -1,5 +1,5 @@
 /** inbox.store: MQTT sessions with their subscriptions and queues. Every command except an insert concerns one client. */
-import { type Boundary, type Clock, contains, KvError, needsUpgrade, unknownKind } from '@base-kv/base/internal'
+import { type Boundary, type Clock, contains, KvError, needsUpgrade, unknownKind } from '@base-kv/base'
 import {
   type Codec,
   type Decoder,
@@ -10,8 +10,8 @@ import {
   InboxQuery,
   insertedBytes,
   SWEEP,
-} from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
+} from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
 import {
   type Coprocessor,
   featureLevels,
@@ -20,7 +20,7 @@ import {
   type ResetRange,
   unknownCommand,
   whenLoaded,
-} from '@base-kv/range/internal'
+} from '@base-kv/range'
 import {
   callerBehindMs,
   withDefaults,
@@ -31,7 +31,7 @@ import {
   checkCursor,
   type TwoClocks,
   twoClocks,
-} from '@base-kv/serving/internal'
+} from '@base-kv/serving'
 import {
   besideEntity,
   checkFilter,
@@ -41,7 +41,7 @@ import {
   stateLimits,
   tenantKey,
   type TopicLimits,
-} from '@base-kv/topics/internal'
+} from '@base-kv/topics'
 import { Backlogs, RangeBacklogs } from './backlogs.ts'
 import { deliver } from './deliver.ts'
 import { fetchReply } from './fetch-reply.ts'

@@ -17,8 +17,8 @@
  *
  * Single keys are Latin-1 strings, one character per byte. Scan bounds are byte arrays.
  */
-import { prefixEnd } from '@base-kv/base/internal'
-import { entityText, nameText, type PathText, textOfBytes, topicOf } from '@base-kv/topics/internal'
+import { prefixEnd } from '@base-kv/base'
+import { entityText, nameText, type PathText, textOfBytes, topicOf } from '@base-kv/topics'
 
 const bytes = (text: string): Uint8Array => Buffer.from(text, 'latin1')
 

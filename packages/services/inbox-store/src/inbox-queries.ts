@@ -1,10 +1,10 @@
 /** The queries of inbox.store, except for fetching and sweeping. */
-import { type Boundary, type Clock, compareEnds, compareKeys, prefixEnd } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { RangeReader } from '@base-kv/range/internal'
-import { startPage } from '@base-kv/serving/internal'
-import type { Pair, RangeView } from '@base-kv/storage/internal'
-import { entityOf, nameOf, readEntityKey, stateLimits, tenantKey, textOfBytes, topicOf } from '@base-kv/topics/internal'
+import { type Boundary, type Clock, compareEnds, compareKeys, prefixEnd } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { RangeReader } from '@base-kv/range'
+import { startPage } from '@base-kv/serving'
+import type { Pair, RangeView } from '@base-kv/storage'
+import { entityOf, nameOf, readEntityKey, stateLimits, tenantKey, textOfBytes, topicOf } from '@base-kv/topics'
 import { ClientKeys } from './inbox-keys.ts'
 import { hasExpired, isStale, liveSession, type RequestTime, readSession, type State } from './session.ts'
 

@@ -1,10 +1,10 @@
 /** The gRPC service basekv.v1.InboxStore. */
-import type { Clock } from '@base-kv/base/internal'
-import { type InboxCall, inboxCalls, Inboxes } from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { CallContext, ServiceTable, UnaryHandler } from '@base-kv/rpc/internal'
-import type { Gateway } from '@base-kv/server/internal'
-import { gatewayCaller, servedCall } from '@base-kv/serving/internal'
+import type { Clock } from '@base-kv/base'
+import { type InboxCall, inboxCalls, Inboxes } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
+import type { CallContext, ServiceTable, UnaryHandler } from '@base-kv/rpc'
+import type { Gateway } from '@base-kv/server'
+import { gatewayCaller, servedCall } from '@base-kv/serving'
 
 export function inboxService(gateway: Gateway, clock: Clock): ServiceTable {
   const of = (call: CallContext): Inboxes =>

@@ -1,3 +1,6 @@
-/** The released API of this package. The list does not grow. */
-export { type DroppedMessages, inboxDefaults, type InboxDefaults, type InboxOptions, inboxService } from './internal.ts'
-export { InboxCoprocessor, type InboxDeps } from './released.ts'
+/** The inbox.store service: MQTT sessions, message queues and wills. Start with inbox-coprocessor.ts. */
+export { Backlogs } from './backlogs.ts'
+export * from './inbox-coprocessor.ts'
+export * from './inbox-service.ts'
+export type { DroppedMessages } from './message-commands.ts'
+export { type InboxDefaults, inboxDefaults } from './session.ts'

@@ -2,10 +2,10 @@
  * A session has two queues: one for QoS 0 and one for QoS 1 and 2. Each message is a separate record, so messages can
  * be removed in any order. The second queue is also indexed by origin and by packet identifier.
  */
-import { acceptsBacklog, backlogLimits, isLongAbsent, QUEUED_ID_MAX, usualIdOf } from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { RangeWriter } from '@base-kv/range/internal'
-import { byteText, textOfBytes } from '@base-kv/topics/internal'
+import { acceptsBacklog, backlogLimits, isLongAbsent, QUEUED_ID_MAX, usualIdOf } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
+import type { RangeWriter } from '@base-kv/range'
+import { byteText, textOfBytes } from '@base-kv/topics'
 import { originText, type SessionKeys } from './inbox-keys.ts'
 import { Origins } from './origins.ts'
 import { excessBytesOf, hasBacklogs, type Queue, type Session } from './session.ts'

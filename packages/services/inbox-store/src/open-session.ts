@@ -2,8 +2,8 @@
  * A decoded session that is receiving messages. It is encoded only when its record is read or flushed, because decoding
  * and encoding it for every message would take half the time of an insert.
  */
-import type { LateValue } from '@base-kv/storage/internal'
-import type { RangeWriter } from '@base-kv/range/internal'
+import type { LateValue } from '@base-kv/storage'
+import type { RangeWriter } from '@base-kv/range'
 import type { ClientKeys, SessionKeys } from './inbox-keys.ts'
 import { encodeSession } from './session-record.ts'
 import { isLive, type RequestTime, readSession, type Session } from './session.ts'

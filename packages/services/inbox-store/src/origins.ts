@@ -6,7 +6,7 @@
  * session record, which every insert rewrites anyway, and becomes a separate record when full. Hashes can collide and
  * outlive their messages, so callers must check the message at each sequence number they get.
  */
-import type { RangeWriter } from '@base-kv/range/internal'
+import type { RangeWriter } from '@base-kv/range'
 import type { SessionKeys } from './inbox-keys.ts'
 import type { Session } from './session.ts'
 

@@ -1,7 +1,7 @@
 /** Commands that change a session's owner or subscriptions, or end it. */
-import { v1 } from '@base-kv/protocol/internal'
-import type { RangeWriter } from '@base-kv/range/internal'
-import { pathOf } from '@base-kv/topics/internal'
+import { v1 } from '@base-kv/protocol'
+import type { RangeWriter } from '@base-kv/range'
+import { pathOf } from '@base-kv/topics'
 import type { ClientKeys } from './inbox-keys.ts'
 import { encodeSession } from './session-record.ts'
 import {

@@ -1,6 +1,6 @@
 /** Commands for a client's incoming QoS 2 packets and its will. */
-import { v1 } from '@base-kv/protocol/internal'
-import type { RangeWriter } from '@base-kv/range/internal'
+import { v1 } from '@base-kv/protocol'
+import type { RangeWriter } from '@base-kv/range'
 import type { ClientKeys, SessionKeys } from './inbox-keys.ts'
 import { createSession } from './owner-commands.ts'
 import { encodeSession } from './session-record.ts'

@@ -1,6 +1,6 @@
 /** Gives each incoming QoS 2 message a token that stays the same when it is retransmitted. Requires level 2. */
-import { v1 } from '@base-kv/protocol/internal'
-import type { RangeWriter } from '@base-kv/range/internal'
+import { v1 } from '@base-kv/protocol'
+import type { RangeWriter } from '@base-kv/range'
 import type { ClientKeys } from './inbox-keys.ts'
 import { deleteIncoming } from './packet-commands.ts'
 import { defaultsOf, isStale, liveSession } from './session.ts'

@@ -2,8 +2,8 @@
  * The stored form of a session. Every insert rewrites it, so fields have fixed offsets, which costs a fifth as much as
  * a general-purpose encoding.
  */
-import { otherFormat } from '@base-kv/range/internal'
-import { textOf, textOfBytes } from '@base-kv/topics/internal'
+import { otherFormat } from '@base-kv/range'
+import { textOf, textOfBytes } from '@base-kv/topics'
 
 interface Version {
   incarnation: number

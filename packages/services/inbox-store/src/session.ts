@@ -1,7 +1,7 @@
 /** The life cycle of a session: creation, expiry and version checks. */
-import { INCARNATIONS_PER_MS, isSessionExpired } from '@base-kv/broker-state/internal'
-import type { v1 } from '@base-kv/protocol/internal'
-import { featureLevels, type RangeWriter } from '@base-kv/range/internal'
+import { INCARNATIONS_PER_MS, isSessionExpired } from '@base-kv/broker-state'
+import type { v1 } from '@base-kv/protocol'
+import { featureLevels, type RangeWriter } from '@base-kv/range'
 import type { ClientKeys } from './inbox-keys.ts'
 import { decodeSession, type Queue, type Session } from './session-record.ts'
 

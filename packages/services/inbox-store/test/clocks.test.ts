@@ -1,6 +1,6 @@
 /** Session expiry when the leader's or the broker's clock is an hour off. */
 import { expect } from '@jest/globals'
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 import { test } from '@base-kv/sim/stores'
 import { startInboxes } from './inbox-cluster.ts'
 

@@ -1,8 +1,8 @@
 /** A message that does not fit in its queue is counted once, however many replicas drop it. */
 import { expect } from '@jest/globals'
-import { Inboxes } from '@base-kv/broker-state/internal'
+import { Inboxes } from '@base-kv/broker-state'
 import { converged, test } from '@base-kv/sim/stores'
-import { defaultTopicLimits } from '@base-kv/topics/internal'
+import { defaultTopicLimits } from '@base-kv/topics'
 import { startService } from '../../serving/test/service-cluster.ts'
 // The released entry point, so that these tests also run it without `backlogs`.
 import { type DroppedMessages, InboxCoprocessor, inboxDefaults } from '../src/index.ts'

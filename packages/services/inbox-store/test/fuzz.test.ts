@@ -1,9 +1,9 @@
 import { test } from '@jest/globals'
-import { deliveryCalls, inboxCalls, InboxCommand, InboxQuery, SWEEP } from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { defaultTopicLimits, tenantKey } from '@base-kv/topics/internal'
+import { deliveryCalls, inboxCalls, InboxCommand, InboxQuery, SWEEP } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
+import { defaultTopicLimits, tenantKey } from '@base-kv/topics'
 import { fuzzService } from '../../serving/test/fuzz-service.ts'
-import { Backlogs, InboxCoprocessor, inboxDefaults } from '../src/internal.ts'
+import { Backlogs, InboxCoprocessor, inboxDefaults } from '../src/index.ts'
 
 const tenant = 't'
 const client = 'c'

@@ -1,7 +1,7 @@
-import { Inboxes } from '@base-kv/broker-state/internal'
-import { defaultTopicLimits } from '@base-kv/topics/internal'
+import { Inboxes } from '@base-kv/broker-state'
+import { defaultTopicLimits } from '@base-kv/topics'
 import { startService } from '../../serving/test/service-cluster.ts'
-import { Backlogs, InboxCoprocessor, inboxDefaults } from '../src/internal.ts'
+import { Backlogs, InboxCoprocessor, inboxDefaults } from '../src/index.ts'
 
 /** One store of inbox.store, and a client for it. */
 export async function startInboxes(overrides: Partial<typeof inboxDefaults> = {}) {

@@ -1,11 +1,11 @@
 /** Paginated queries respect their limit. */
 import { expect } from '@jest/globals'
-import { allPages, Inboxes } from '@base-kv/broker-state/internal'
+import { allPages, Inboxes } from '@base-kv/broker-state'
 import { test } from '@base-kv/sim/stores'
-import { defaultTopicLimits } from '@base-kv/topics/internal'
+import { defaultTopicLimits } from '@base-kv/topics'
 import { pageSizes } from '../../serving/test/page-sizes.ts'
 import { startSlowService } from '../../serving/test/slow-scans.ts'
-import { Backlogs, InboxCoprocessor, inboxDefaults } from '../src/internal.ts'
+import { Backlogs, InboxCoprocessor, inboxDefaults } from '../src/index.ts'
 import { startInboxes } from './inbox-cluster.ts'
 
 const packet = Buffer.from('p')

@@ -1,6 +1,6 @@
 /** The reads that wait at a replica for exclusive locks. They run with the entry that releases the last one. */
-import type { KvError, Timers } from '@base-kv/base/internal'
-import { Blocked, IdleAnswer } from '@base-kv/server/internal'
+import type { KvError, Timers } from '@base-kv/base'
+import { Blocked, IdleAnswer } from '@base-kv/server'
 import { type Span, successor } from './spans.ts'
 import { LOCKED, type WaitQueue } from './txn/wait-queue.ts'
 import { type Answer, Waiters } from './waiters.ts'

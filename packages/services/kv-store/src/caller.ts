@@ -1,7 +1,7 @@
 /** Commands and queries that a node sends through its own gateway. */
-import { KvError, needsUpgrade } from '@base-kv/base/internal'
-import type { Deadline, Gateway } from '@base-kv/server/internal'
-import { type Key, keyBytes } from '@base-kv/storage/internal'
+import { KvError, needsUpgrade } from '@base-kv/base'
+import type { Deadline, Gateway } from '@base-kv/server'
+import { type Key, keyBytes } from '@base-kv/storage'
 import { EMPTY } from './kv-commands.ts'
 import { compareText, type Span, toSpan } from './spans.ts'
 

@@ -1,8 +1,8 @@
 /** The calls that take a node one step per range or page: Remove, Count and DeleteRange. */
-import { KvError, limits, needsUpgrade, toKvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { CallContext, UnaryHandler } from '@base-kv/rpc/internal'
-import type { Gateway } from '@base-kv/server/internal'
+import { KvError, limits, needsUpgrade, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { CallContext, UnaryHandler } from '@base-kv/rpc'
+import type { Gateway } from '@base-kv/server'
 import { Caller } from './caller.ts'
 import { checkKeysAt, decodeRequest, EMPTY, KvCommand, KvQuery, requireKvStore } from './kv-commands.ts'
 import { refuseLongRequest } from './request-readers.ts'

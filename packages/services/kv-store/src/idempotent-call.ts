@@ -2,10 +2,10 @@
  * Executes a unary write that has the metadata `idempotency-key`. The caller retries it, as it does any unary call. The node
  * repeats it only if it has stopped waiting for a replaced leader, whose answer might still have come.
  */
-import { assert, KvError, toKvError } from '@base-kv/base/internal'
-import { clientIdFromHex } from '@base-kv/range/internal'
-import { ANONYMOUS, type CallContext, deriveWriteId, type UnaryReply, writeOnce } from '@base-kv/rpc/internal'
-import { type GatewayReply, type GatewayRequest, LeaderReplaced } from '@base-kv/server/internal'
+import { assert, KvError, toKvError } from '@base-kv/base'
+import { clientIdFromHex } from '@base-kv/range'
+import { ANONYMOUS, type CallContext, deriveWriteId, type UnaryReply, writeOnce } from '@base-kv/rpc'
+import { type GatewayReply, type GatewayRequest, LeaderReplaced } from '@base-kv/server'
 import { EMPTY } from './kv-commands.ts'
 
 export interface IdempotentCall {

@@ -1,9 +1,10 @@
-/** The released API of this package. The list does not grow. */
-// prettier-ignore
-export {
-  batches, checkKey, checkKeysAt, checkRevision, checkTtl, checkValue, decodeRequest, EMPTY, firstKey, firstOfScan,
-  KV_STORE, KvCommand, type KvLimits, KvQuery, KvRuntime, type KvRuntimeDeps, type KvRuntimeOptions,
-  type KvRuntimeStore, type KvStats, locked, outside, overLimit, planRestore, requireKvStore, type RestoredRange,
-  type Sized, tryDecode, WatchStats,
-} from './internal.ts'
-export { keyOfCommand, KvCoprocessor, kvService } from './released.ts'
+/** services/kv-store: plain keys and values on base-kv. */
+export * from './kv-commands.ts'
+export * from './kv-coprocessor.ts'
+export * from './kv-service.ts'
+export { firstOfScan } from './kv-reads.ts'
+export * from './kv-runtime.ts'
+export { FIRST_META, lifetimeOf } from './state/entry.ts'
+export * from './state/restore.ts'
+export { historyLimits } from './watch/history-limits.ts'
+export { WatchStats } from './watch/watch-stats.ts'

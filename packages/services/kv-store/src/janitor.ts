@@ -1,5 +1,5 @@
 /** Cleans up after coordinators and watchers that have gone: resolves old intents and decisions, and drops lapsed feeds. */
-import type { Clock } from '@base-kv/base/internal'
+import type { Clock } from '@base-kv/base'
 import { type Caller, retryLater } from './caller.ts'
 import type { KvReplica } from './kv-replica.ts'
 import { spanId } from './spans.ts'

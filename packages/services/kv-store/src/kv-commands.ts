@@ -2,9 +2,9 @@
  * The kinds of kv.store's commands and queries. A body is the client's protobuf request, logged without re-encoding, so the
  * field numbers of proto/basekv/v1/kv.proto are part of the log format.
  */
-import { type ErrorReason, KvError, limits } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { Blocked } from '@base-kv/server/internal'
+import { type ErrorReason, KvError, limits } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { Blocked } from '@base-kv/server'
 import { refuseOtherService } from './refuse-other-service.ts'
 import { LastDecoded } from './last-decoded.ts'
 import { readKey } from './request-readers.ts'

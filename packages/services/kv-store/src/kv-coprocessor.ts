@@ -1,5 +1,5 @@
 /** kv.store's coprocessor: dispatches a range's commands and queries according to its level. */
-import { assert, type Boundary, type KvError, needsUpgrade, unknownKind } from '@base-kv/base/internal'
+import { assert, type Boundary, type KvError, needsUpgrade, unknownKind } from '@base-kv/base'
 import {
   featureLevels,
   type Coprocessor,
@@ -7,7 +7,7 @@ import {
   type RangeWriter,
   type ResetRange,
   type ServiceRecords,
-} from '@base-kv/range/internal'
+} from '@base-kv/range'
 import { applyLevel1 } from './commands/apply-level1.ts'
 import { commands } from './commands/table.ts'
 import { KV_STORE, type KvLimits, tryDecode } from './kv-commands.ts'

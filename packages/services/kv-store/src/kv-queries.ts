@@ -1,7 +1,7 @@
 /** Every query that a range of kv.store answers. Those that go to a store are registered with the gateway instead. */
-import { KvError, needsUpgrade } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { type RangeReader, whenLoaded } from '@base-kv/range/internal'
+import { KvError, needsUpgrade } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { type RangeReader, whenLoaded } from '@base-kv/range'
 import { decodeRequest, EMPTY, KvQuery } from './kv-commands.ts'
 import { get, scan } from './kv-reads.ts'
 import type { KvReplica, KvReplicaDeps } from './kv-replica.ts'

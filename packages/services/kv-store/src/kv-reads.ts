@@ -7,10 +7,10 @@ import {
   intersect,
   lastKeyBefore,
   limits,
-} from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { type RangeReader, whenLoaded } from '@base-kv/range/internal'
-import type { Pair } from '@base-kv/storage/internal'
+} from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { type RangeReader, whenLoaded } from '@base-kv/range'
+import type { Pair } from '@base-kv/storage'
 import { checkKey, EMPTY, outside } from './kv-commands.ts'
 import type { KvReplica } from './kv-replica.ts'
 import { successor, toKey, toSpan } from './spans.ts'

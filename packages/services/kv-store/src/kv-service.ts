@@ -1,8 +1,8 @@
 /** The gRPC service basekv.v1.KV. Any node accepts any request, and the gateway routes it to the leader. */
-import { type Clock, KvError, limits, type Timers, toKvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { BidiStream, CallContext, ServiceTable } from '@base-kv/rpc/internal'
-import { type ClientId, clientIdFromHex, type RequestId } from '@base-kv/range/internal'
+import { type Clock, KvError, limits, type Timers, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { BidiStream, CallContext, ServiceTable } from '@base-kv/rpc'
+import { type ClientId, clientIdFromHex, type RequestId } from '@base-kv/range'
 import {
   Answers,
   type Deadline,
@@ -10,7 +10,7 @@ import {
   type GatewayReply,
   type GatewayRequest,
   AdmissionControl,
-} from '@base-kv/server/internal'
+} from '@base-kv/server'
 import { executeWrite, routeWrite, writeCalls, writeOf } from './client-writes.ts'
 import { dataCalls } from './data-calls.ts'
 import { EMPTY, firstKey, KV_STORE, KvCommand, KvQuery, refuseUnlessKvStore, tryDecode } from './kv-commands.ts'

@@ -2,8 +2,8 @@
  * A range recognises the repeat of a write only when it applies it. An ended lease, a failed prepare, a lock or a full disk
  * can refuse the repeat before that, so the node then looks its request ID up. See docs/internals/exactly-once.md.
  */
-import { KvError } from '@base-kv/base/internal'
-import type { Gateway, GatewayReply, GatewayRequest } from '@base-kv/server/internal'
+import { KvError } from '@base-kv/base'
+import type { Gateway, GatewayReply, GatewayRequest } from '@base-kv/server'
 import { explainOldLeader } from './caller.ts'
 import { KvCommand } from './kv-commands.ts'
 import { toKey } from './spans.ts'

@@ -1,4 +1,4 @@
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 
 const INSTEAD = new Map([
   ['dist.worker', '`base-kv mqtt subscription` or the DistWorker gRPC service'],

@@ -4,8 +4,8 @@
  * Protobuf allows fields in any order and more than once: the last scalar wins and messages merge. The fast paths handle only
  * encodings where this cannot matter and leave all others to protobufjs, so the result is always what protobufjs would give.
  */
-import { KvError, limits } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { KvError, limits } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 
 const VARINT = 0
 const LENGTH_DELIMITED = 2

@@ -1,6 +1,6 @@
 /** The query for one page of a scan. It can carry the span of the whole scan, which a range cannot tell from a page. */
-import type { Boundary } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import type { Boundary } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import { decodeRequest } from './kv-commands.ts'
 
 /** @param whole null for a scan with a limit, which may end anywhere */

@@ -1,8 +1,8 @@
 /** The scans that a node streams to its clients, page by page. */
-import { type Boundary, keyAfter, KvError, limits } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { CallContext, ReplyStream } from '@base-kv/rpc/internal'
-import type { Deadline, Gateway } from '@base-kv/server/internal'
+import { type Boundary, keyAfter, KvError, limits } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { CallContext, ReplyStream } from '@base-kv/rpc'
+import type { Deadline, Gateway } from '@base-kv/server'
 import { KvQuery } from './kv-commands.ts'
 import { firstOfScan } from './kv-reads.ts'
 import { encodeScanPage } from './scan-page.ts'

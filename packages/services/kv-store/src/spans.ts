@@ -1,6 +1,6 @@
 /** Key intervals. Keys are strings with one character per byte, so that `<` compares them and maps can index them. */
-import type { v1 } from '@base-kv/protocol/internal'
-import { keyBytes, keyText } from '@base-kv/storage/internal'
+import type { v1 } from '@base-kv/protocol'
+import { keyBytes, keyText } from '@base-kv/storage'
 
 /** Half-open. The open bounds are '' and `END`. */
 export interface Span {

@@ -1,6 +1,6 @@
 /** Queries that wait at a replica for a later entry. */
-import { KvError, limits, type Timers, toKvError } from '@base-kv/base/internal'
-import { IdleAnswer } from '@base-kv/server/internal'
+import { KvError, limits, type Timers, toKvError } from '@base-kv/base'
+import { IdleAnswer } from '@base-kv/server'
 
 export type Answer = Uint8Array | Promise<Uint8Array>
 

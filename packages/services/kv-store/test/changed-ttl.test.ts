@@ -1,7 +1,7 @@
 /** Locks, leases and elections whose TTL changes, on simulated nodes. */
 import { expect } from '@jest/globals'
 import { type NodeCluster, noBalancers, sleep, startNodes, test } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 async function start(): Promise<NodeCluster> {
   const cluster = await startNodes(1, { settings: noBalancers, latencyMs: 1 })

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals'
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 import { writeOf } from '../src/client-writes.ts'
 import { commands } from '../src/commands/table.ts'
-import { KvCommand } from '../src/internal.ts'
+import { KvCommand } from '../src/index.ts'
 import { loneCoprocessor } from './lone-coprocessor.ts'
 
 /** Among the kinds of levels 1 to 3. */

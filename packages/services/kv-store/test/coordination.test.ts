@@ -2,8 +2,8 @@
 import { expect } from '@jest/globals'
 import type { Leader } from '@base-kv/client/internal'
 import { lead, noBalancers, type NodeCluster, sleep, splitAt, startNodes, test, text } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
-import { KvCommand } from '../src/internal.ts'
+import { until } from '@base-kv/test-kit'
+import { KvCommand } from '../src/index.ts'
 
 const badRequest = { code: 'BadRequest', applied: 'no' }
 const times = <T>(count: number, run: (index: number) => Promise<T>) =>

@@ -1,9 +1,9 @@
 /** A command that reads a key which it has not declared blocks a node whose reads are slow. */
 import { expect, jest } from '@jest/globals'
 import { noBalancers, sleep, splitAt, startNodes, test } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { commands } from '../src/commands/table.ts'
-import { KvCommand, KvCoprocessor } from '../src/internal.ts'
+import { KvCommand, KvCoprocessor } from '../src/index.ts'
 
 const nameOf = (kind: number) => Object.keys(KvCommand).find((name) => KvCommand[name] === kind)!
 const textOf = (key) => (typeof key === 'string' ? key : Buffer.from(key).toString('latin1'))

@@ -1,7 +1,7 @@
 /** How many expired keys one command deletes, on simulated nodes. */
 import { expect } from '@jest/globals'
 import { noBalancers, sleep, startNodes, test } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 /** The number of log entries that delete these keys after their lease has ended. */
 async function entriesToExpire(keys: number, valueBytes: number): Promise<number> {

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import type { ServiceRecords } from '@base-kv/range/internal'
+import type { ServiceRecords } from '@base-kv/range'
 import { END } from '../src/spans.ts'
 import { History } from '../src/watch/history.ts'
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { Janitor, type JanitorDeps } from '../src/janitor.ts'
 import type { KvReplica } from '../src/kv-replica.ts'
 import { uncommitted } from '../src/txn/txn-table.ts'

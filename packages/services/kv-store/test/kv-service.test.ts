@@ -1,11 +1,11 @@
 import { afterEach, describe, expect, jest, test } from '@jest/globals'
-import { KvError, limits, silentLog } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { clientIdFromHex } from '@base-kv/range/internal'
-import { type ClientBidi, memoryNetwork, openChannel, type RpcChannel, startRpcServer } from '@base-kv/rpc/internal'
-import type { Gateway, GatewayReply, GatewayRequest } from '@base-kv/server/internal'
-import { until, VirtualTime } from '@base-kv/test-kit/internal'
-import { KvCommand, KvQuery, kvService } from '../src/internal.ts'
+import { KvError, limits, silentLog } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { clientIdFromHex } from '@base-kv/range'
+import { type ClientBidi, memoryNetwork, openChannel, type RpcChannel, startRpcServer } from '@base-kv/rpc'
+import type { Gateway, GatewayReply, GatewayRequest } from '@base-kv/server'
+import { until, VirtualTime } from '@base-kv/test-kit'
+import { KvCommand, KvQuery, kvService } from '../src/index.ts'
 
 interface Taken {
   readonly request: GatewayRequest

@@ -1,6 +1,6 @@
-import { silentLog } from '@base-kv/base/internal'
-import { VirtualTime } from '@base-kv/test-kit/internal'
-import { KvCoprocessor, KvRuntime } from '../src/internal.ts'
+import { silentLog } from '@base-kv/base'
+import { VirtualTime } from '@base-kv/test-kit'
+import { KvCoprocessor, KvRuntime } from '../src/index.ts'
 
 /** A coprocessor without a store. Its only voter is its own clock. */
 export function loneCoprocessor(valueBytesMax: number) {

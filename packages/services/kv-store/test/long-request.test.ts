@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
-import { limits } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { limits } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import { routeWrite } from '../src/client-writes.ts'
 import { commandOf } from '../src/commands/table.ts'
 import { KV_STORE, KvCommand } from '../src/kv-commands.ts'

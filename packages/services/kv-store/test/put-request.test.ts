@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
-import { v1 } from '@base-kv/protocol/internal'
-import { seededRandom } from '@base-kv/test-kit/internal'
+import { v1 } from '@base-kv/protocol'
+import { seededRandom } from '@base-kv/test-kit'
 import { putSizes, readPut } from '../src/request-readers.ts'
 
 const bytes = (length: number, fill: number) => new Uint8Array(length).fill(fill)

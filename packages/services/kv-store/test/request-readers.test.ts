@@ -1,7 +1,7 @@
 /** The hand-written readers agree with protobufjs on any field order, repeated and unknown fields, and padded varints. */
 import { expect, test } from '@jest/globals'
 import * as fc from 'fast-check'
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 import { firstKey } from '../src/kv-commands.ts'
 import { hasOnlyKey, putSizes, readPipelineFrame, readPut } from '../src/request-readers.ts'
 

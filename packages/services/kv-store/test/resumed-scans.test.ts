@@ -2,7 +2,7 @@
 import { expect } from '@jest/globals'
 import { decodeText, type KeyValue, type ScanRange } from '@base-kv/client/internal'
 import { noBalancers, splitAt, startNodes, test } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 const KEYS = ['k/a', 'k/a\0', 'k/a\0\0', 'k/ab', 'k/m', 'k/x']
 

@@ -1,7 +1,7 @@
 /** Who gets a place when a node serves as many scans as it can. */
 import { expect, test } from '@jest/globals'
-import { limits } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { limits } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import { Scans } from '../src/scans.ts'
 
 const PAGE = v1.ScanPage.encode({ items: [{ key: Buffer.from('k') }] }).finish()

@@ -1,11 +1,11 @@
 /** Read snapshots on simulated nodes. The sim's snapshot-scenarios.ts has the races with transactions and leaders. */
 import { expect } from '@jest/globals'
-import { limits } from '@base-kv/base/internal'
+import { limits } from '@base-kv/base'
 import { snapshotCalls } from '@base-kv/client/internal'
 import { lead, noBalancers, type NodeCluster, sleep, splitAt, startNodes, test, text } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { delayRequests } from '../../../testing/sim/src/nodes/data/snapshot-scenarios.ts'
-import { KvCommand, KvQuery } from '../src/internal.ts'
+import { KvCommand, KvQuery } from '../src/index.ts'
 
 const WHOLE = { start: null, end: null }
 const puts = (keys: readonly string[], value: string) => keys.map((key) => ({ put: { key, value } }))

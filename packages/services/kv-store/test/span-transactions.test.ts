@@ -1,10 +1,10 @@
 /** Scans and increments in transactions, turns at hot keys, and renewals with a new TTL, on simulated nodes. */
 import { expect } from '@jest/globals'
-import { limits } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { limits } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import { lead, NodeCluster, noBalancers, sleep, splitAt, startNodes, test, text } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
-import { checkKey, KvCommand } from '../src/internal.ts'
+import { until } from '@base-kv/test-kit'
+import { checkKey, KvCommand } from '../src/index.ts'
 import { loneCoprocessor } from './lone-coprocessor.ts'
 
 const badRequest = { code: 'BadRequest', applied: 'no' }

@@ -1,11 +1,11 @@
 /** A slow caller of `transact` beside fast ones, for each way to read and each way to write, on simulated nodes. */
 import { expect } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import type { SpanTx } from '@base-kv/client/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 import { lead, type NodeCluster, noBalancers, sleep, splitAt, startNodes, test, text } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
-import { KvQuery } from '../src/internal.ts'
+import { until } from '@base-kv/test-kit'
+import { KvQuery } from '../src/index.ts'
 
 const times = <T>(count: number, run: (index: number) => Promise<T>): Promise<T[]> =>
   Promise.all(Array.from({ length: count }, (_, index) => run(index)))

@@ -11,7 +11,7 @@ import {
   test,
   text,
 } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 const row = (at: number): string => `p/${1_000 + at}`
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, at) => at)

@@ -11,8 +11,8 @@ import {
   test,
   text,
 } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
-import { KvCommand } from '../src/internal.ts'
+import { until } from '@base-kv/test-kit'
+import { KvCommand } from '../src/index.ts'
 
 /** Well below the 50 ms for which a finish may be deferred. */
 const PROMPT_MS = 30

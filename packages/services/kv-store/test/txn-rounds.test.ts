@@ -1,8 +1,8 @@
 /** How long cross-range transactions take in simulated time, alone and under contention. */
 import { expect } from '@jest/globals'
 import { lead, noBalancers, type NodeCluster, sleep, splitAt, startNodes, test, text } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
-import { KvCommand } from '../src/internal.ts'
+import { until } from '@base-kv/test-kit'
+import { KvCommand } from '../src/index.ts'
 
 const RANGES = 16
 const prefix = (range: number) => String(range).padStart(2, '0')

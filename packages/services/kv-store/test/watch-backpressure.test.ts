@@ -1,6 +1,6 @@
 /** The write pacer also limits unapplied writes, so a simulated cluster rarely shows whether this window counts them. */
 import { expect, test } from '@jest/globals'
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 import { KvCommand } from '../src/kv-commands.ts'
 import { Backpressure } from '../src/watch/backpressure.ts'
 import { historyLimits } from '../src/watch/history-limits.ts'

@@ -1,8 +1,8 @@
 /** What a node's watches may have in flight on its links to other nodes. */
 import { expect, test } from '@jest/globals'
-import { limits } from '@base-kv/base/internal'
-import type { Gateway, GatewayReply } from '@base-kv/server/internal'
-import { VirtualTime } from '@base-kv/test-kit/internal'
+import { limits } from '@base-kv/base'
+import type { Gateway, GatewayReply } from '@base-kv/server'
+import { VirtualTime } from '@base-kv/test-kit'
 import { RangeCalls } from '../src/watch/range-calls.ts'
 
 function start() {

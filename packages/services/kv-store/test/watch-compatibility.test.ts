@@ -1,13 +1,13 @@
 /** What watches share with release 0.1.0: cursors, and the effect of commands at level 2. */
 import { expect, test } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { DetachedRecords, type RangeWriter } from '@base-kv/range/internal'
+import { KvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { DetachedRecords, type RangeWriter } from '@base-kv/range'
 import { END, toBoundary, toMark } from '../src/spans.ts'
 import { KvState } from '../src/state/kv-state.ts'
 import { decodeCursor, encodeCursor, UNSCANNED } from '../src/watch/cursor.ts'
 import { commandOf } from '../src/commands/table.ts'
-import { KvCommand } from '../src/internal.ts'
+import { KvCommand } from '../src/index.ts'
 
 const watched = { start: 'a', end: 'z' }
 const scanning = {

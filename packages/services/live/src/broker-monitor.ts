@@ -3,9 +3,9 @@
  * the heartbeats itself, and exchanges records with the others: those of overdue brokers at every check, and all of them
  * now and then. A broker is therefore down only if no node hears it, and a restarted node learns of dead brokers.
  */
-import { type Clock, KvError, type Log, type Timers, toKvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { type RpcChannel, type ServiceTable, throttledWarn } from '@base-kv/rpc/internal'
+import { type Clock, KvError, type Log, type Timers, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { type RpcChannel, type ServiceTable, throttledWarn } from '@base-kv/rpc'
 import { BROKERS_MAX, BrokerTable, type KnownBroker } from './broker-table.ts'
 
 const EXCHANGE_PATH = '/basekv.v1.Live/ExchangeBrokers'

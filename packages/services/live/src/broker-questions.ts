@@ -1,6 +1,6 @@
 /** Asks an MQTT broker about one of its clients, over the stream on which the broker sends this node its heartbeats. */
-import { KvError, type Timers, withTimeout } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import { KvError, type Timers, withTimeout } from '@base-kv/base'
+import type { v1 } from '@base-kv/protocol'
 
 const ANSWER_WITHIN_MS = 3_000
 

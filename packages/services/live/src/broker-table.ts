@@ -2,8 +2,8 @@
  * One node's record of each MQTT broker, from the broker's heartbeats and from the records of other nodes. It is held in
  * memory only. A stopped or forgotten broker keeps a tombstone, which corrects any node that still considers it down.
  */
-import type { Clock } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import type { Clock } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 
 export const BROKERS_MAX = 1_000
 const TEXT_CHARS_MAX = 128

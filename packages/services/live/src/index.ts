@@ -1,2 +1,5 @@
-/** The released API of this package. The list does not grow. */
-export { LIVE_FILTERS_MAX, LiveHub, type LiveHubDeps, type LiveHubOptions } from './internal.ts'
+/** services/live: best-effort publish/subscribe. Start with live-hub.ts. */
+export * from './live-hub.ts'
+export * from './broker-monitor.ts'
+export type { BrokerQuestions } from './broker-questions.ts'
+export type { KnownBroker } from './broker-table.ts'

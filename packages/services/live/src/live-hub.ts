@@ -4,9 +4,9 @@
  * counted. Once it has drained the backlog, it is sent that count, so that it can recover the messages elsewhere, and delivery
  * resumes.
  */
-import { AssertionError, KvError, limits, type Log } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { BidiStream, CallContext, ServiceTable } from '@base-kv/rpc/internal'
+import { AssertionError, KvError, limits, type Log } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { BidiStream, CallContext, ServiceTable } from '@base-kv/rpc'
 import {
   checkFilter,
   checkTopic,
@@ -14,7 +14,7 @@ import {
   passingTopicLimits,
   type PathText,
   pathOf,
-} from '@base-kv/topics/internal'
+} from '@base-kv/topics'
 import { BrokerQuestions } from './broker-questions.ts'
 
 /** Default limit per subscriber. */

@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals'
-import { KvError, silentLog as log } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
-import type { CallContext, RpcChannel } from '@base-kv/rpc/internal'
-import { VirtualTime } from '@base-kv/test-kit/internal'
+import { KvError, silentLog as log } from '@base-kv/base'
+import type { v1 } from '@base-kv/protocol'
+import type { CallContext, RpcChannel } from '@base-kv/rpc'
+import { VirtualTime } from '@base-kv/test-kit'
 import { BROKERS_MAX } from '../src/broker-table.ts'
-import { BrokerMonitor } from '../src/internal.ts'
+import { BrokerMonitor } from '../src/index.ts'
 
 const ALL = ['n1', 'n2', 'n3']
 

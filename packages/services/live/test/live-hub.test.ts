@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals'
-import { limits, silentLog as log } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { BidiStream, CallContext } from '@base-kv/rpc/internal'
-import { until } from '@base-kv/test-kit/internal'
-import { LiveHub } from '../src/internal.ts'
+import { limits, silentLog as log } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { BidiStream, CallContext } from '@base-kv/rpc'
+import { until } from '@base-kv/test-kit'
+import { LiveHub } from '../src/index.ts'
 
 /** A subscriber that reads only when the test asks it to. */
 function join(hub: LiveHub) {

@@ -2,7 +2,7 @@
  * Serializes the calls for each key, and runs only the newest of those that wait. Writes need that because a node failure can
  * reorder concurrent writes and leave the older value. Equal reads share a reply, which is no older than any of their requests.
  */
-import { withResolvers } from '@base-kv/base/internal'
+import { withResolvers } from '@base-kv/base'
 
 interface Waiting<Result> {
   call: () => Promise<Result>

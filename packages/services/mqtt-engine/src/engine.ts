@@ -1,5 +1,5 @@
 /** Puts the engine of one broker together. docs/internals/mqtt.md describes the path of a message. */
-import type { BrokerState } from '@base-kv/broker-state/internal'
+import type { BrokerState } from '@base-kv/broker-state'
 import { BatchGate } from './publishing/batch-gate.ts'
 import { Connections } from './sessions/connections.ts'
 import { Departures } from './groups/departures.ts'

@@ -1,5 +1,5 @@
 /** Retries calls to the cluster whose outcome the caller must know before it can continue. */
-import { KvError, retry, sleep } from '@base-kv/base/internal'
+import { KvError, retry, sleep } from '@base-kv/base'
 import { realDeps } from '@base-kv/client/internal'
 import type { Client } from './packets/packet.ts'
 

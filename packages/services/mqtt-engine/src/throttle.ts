@@ -2,7 +2,7 @@
  * Bounds the calls that a broker makes for many sessions at once, as in a large fan-out or a storm of reconnects. Without it,
  * they would time out or be refused while they wait for each other, and each retry would add to the load.
  */
-import { SlidingList } from '@base-kv/base/internal'
+import { SlidingList } from '@base-kv/base'
 
 const STEPS_MAX = 512
 /** After this long without progress, the running steps stop counting, so that an unavailable range does not block the others. */

@@ -1,4 +1,4 @@
-import { withTimeout } from '@base-kv/base/internal'
+import { withTimeout } from '@base-kv/base'
 import { realDeps } from '@base-kv/client/internal'
 
 /** Waits for `work`, but no longer than `ms`. A rejection after that is ignored. */

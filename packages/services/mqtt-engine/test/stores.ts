@@ -1,15 +1,15 @@
 /** The three MQTT services on simulated stores, with a way to delay or fail each broker's calls and live messages. */
-import { type BrokerState, Inboxes, Retained, Routes, type StateCaller } from '@base-kv/broker-state/internal'
-import { LATEST_LEVEL } from '@base-kv/landscape/internal'
-import type { v1 } from '@base-kv/protocol/internal'
-import { until } from '@base-kv/test-kit/internal'
-import { defaultTopicLimits as topics } from '@base-kv/topics/internal'
+import { type BrokerState, Inboxes, Retained, Routes, type StateCaller } from '@base-kv/broker-state'
+import { LATEST_LEVEL } from '@base-kv/landscape'
+import type { v1 } from '@base-kv/protocol'
+import { until } from '@base-kv/test-kit'
+import { defaultTopicLimits as topics } from '@base-kv/topics'
 import mqemitter from 'mqemitter'
-import { DistCoprocessor, distDefaults } from '../../dist-worker/src/internal.ts'
+import { DistCoprocessor, distDefaults } from '../../dist-worker/src/index.ts'
 import { startInboxes } from '../../inbox-store/test/inbox-cluster.ts'
-import { RetainCoprocessor } from '../../retain-store/src/internal.ts'
+import { RetainCoprocessor } from '../../retain-store/src/index.ts'
 import { startService } from '../../serving/test/service-cluster.ts'
-import type { Packet } from '../src/internal.ts'
+import type { Packet } from '../src/index.ts'
 
 type Call = Parameters<StateCaller['call']>[0]
 

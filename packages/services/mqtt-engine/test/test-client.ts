@@ -1,8 +1,8 @@
 /** A packet-level MQTT client on a simulated socket. */
 import type { Duplex } from 'node:stream'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import * as mqtt from 'mqtt-packet'
-import type { Packet } from '../src/internal.ts'
+import type { Packet } from '../src/index.ts'
 import { socketPair } from './socket-pair.ts'
 
 type Received = Packet & {

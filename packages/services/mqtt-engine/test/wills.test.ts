@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
-import type { BrokerState } from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import type { BrokerState } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
 import type { Packet } from '../src/packets/packet.ts'
 import { toBytes } from '../src/packets/packet-bytes.ts'
 import { type OrphanedWills, type PublishingBroker, Wills } from '../src/sessions/wills.ts'

@@ -1,2 +1,3 @@
-/** The released API of this package. The list does not grow. */
-export { RetainCoprocessor, retainService } from './internal.ts'
+/** services/retain-store: the last message of each topic. Start with retain-coprocessor.ts. */
+export * from './retain-coprocessor.ts'
+export * from './retain-service.ts'

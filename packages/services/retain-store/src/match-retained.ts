@@ -2,10 +2,10 @@
  * Finds the topics that match a filter, in key order. The matches of a trailing wildcard are contiguous. Any other wildcard is
  * expanded to the known names of its level (topic-level-cache.ts). Each expanded filter then costs a point read or one seek.
  */
-import { contains } from '@base-kv/base/internal'
-import type { RangeReader } from '@base-kv/range/internal'
-import { getMany } from '@base-kv/storage/internal'
-import { viewPages } from '@base-kv/serving/internal'
+import { contains } from '@base-kv/base'
+import type { RangeReader } from '@base-kv/range'
+import { getMany } from '@base-kv/storage'
+import { viewPages } from '@base-kv/serving'
 import {
   afterLevels,
   belowLevels,
@@ -21,7 +21,7 @@ import {
   tenantKey,
   TopicsOfFilter,
   type Walk,
-} from '@base-kv/topics/internal'
+} from '@base-kv/topics'
 import type { TopicLevelCache } from './topic-level-cache.ts'
 import { ENDS, type TopicTails } from './topic-tails.ts'
 

@@ -1,9 +1,9 @@
 /** The command that writes one retained message and reports the previous write to its broker. Requires level 3. */
-import { type Clock, contains, KvError, sharedTimes } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { RangeWriter } from '@base-kv/range/internal'
-import { callerBehindMs, moveExpiry, outsideRange, readMessage } from '@base-kv/serving/internal'
-import { checkTenant, checkTopic, entityKey, pathOf, type PathText, type TopicLimits } from '@base-kv/topics/internal'
+import { type Clock, contains, KvError, sharedTimes } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { RangeWriter } from '@base-kv/range'
+import { callerBehindMs, moveExpiry, outsideRange, readMessage } from '@base-kv/serving'
+import { checkTenant, checkTopic, entityKey, pathOf, type PathText, type TopicLimits } from '@base-kv/topics'
 
 // These three decide results and stored bytes, so they are part of the log format.
 const VERSIONS_PER_MS = 1_000

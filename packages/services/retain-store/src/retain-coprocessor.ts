@@ -7,16 +7,16 @@ import {
   needsUpgrade,
   prefixEnd,
   unknownKind,
-} from '@base-kv/base/internal'
-import { RetainCommand, RetainQuery, SWEEP } from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
+} from '@base-kv/base'
+import { RetainCommand, RetainQuery, SWEEP } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
 import {
   type Coprocessor,
   featureLevels,
   type RangeReader,
   type RangeWriter,
   unknownCommand,
-} from '@base-kv/range/internal'
+} from '@base-kv/range'
 import {
   callerBehindMs,
   type EndStep,
@@ -28,7 +28,7 @@ import {
   checkCursor,
   startPage,
   SweepIndex,
-} from '@base-kv/serving/internal'
+} from '@base-kv/serving'
 import {
   besideEntity,
   beyondRange,
@@ -45,7 +45,7 @@ import {
   type TopicLimits,
   topicOf,
   TopicsOfFilter,
-} from '@base-kv/topics/internal'
+} from '@base-kv/topics'
 import { isWild, MatchRetained, type Memory } from './match-retained.ts'
 import { TopicLevelCache } from './topic-level-cache.ts'
 import { checkReplace, completeReplace, replace, type TopicIndex } from './replace.ts'

@@ -5,7 +5,7 @@
  * New messages add their names. A removed message leaves its names, which is safe: a search for them finds nothing. Not
  * replicated: each replica has its own.
  */
-import { belowLevels, levelsOf, type PathText } from '@base-kv/topics/internal'
+import { belowLevels, levelsOf, type PathText } from '@base-kv/topics'
 
 /** Across all levels. */
 const NAMES_MAX = 200_000

@@ -3,8 +3,8 @@
  * tails: `state`, `state/since`. If a depth has few tails, the matches of a `#` are read by key, because one seek costs as
  * much as thirty point reads.
  */
-import type { SeenKey } from '@base-kv/serving/internal'
-import { LEVEL_SEPARATOR, type PathText } from '@base-kv/topics/internal'
+import type { SeenKey } from '@base-kv/serving'
+import { LEVEL_SEPARATOR, type PathText } from '@base-kv/topics'
 
 /** The tail of a topic that has no further levels. */
 export const ENDS: PathText = ''

@@ -1,11 +1,11 @@
 /** Retained-message matching against a model, during sweeps, splits, merges and leadership transfers. */
 import { expect } from '@jest/globals'
-import { allPages, Retained } from '@base-kv/broker-state/internal'
+import { allPages, Retained } from '@base-kv/broker-state'
 import { test } from '@base-kv/sim/stores'
-import { defaultTopicLimits, entityKey, levelsOf, matches, pathOf } from '@base-kv/topics/internal'
+import { defaultTopicLimits, entityKey, levelsOf, matches, pathOf } from '@base-kv/topics'
 import { backgroundWork } from '../../serving/test/background-work.ts'
 import { startService } from '../../serving/test/service-cluster.ts'
-import { RetainCoprocessor } from '../src/internal.ts'
+import { RetainCoprocessor } from '../src/index.ts'
 
 test('every filter matches exactly its messages in every round', async () => {
   const service = await startService(

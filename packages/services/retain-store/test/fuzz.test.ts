@@ -1,9 +1,9 @@
 import { test } from '@jest/globals'
-import { RetainCommand, RetainQuery, SWEEP } from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { defaultTopicLimits, entityKey, pathOf, tenantKey } from '@base-kv/topics/internal'
+import { RetainCommand, RetainQuery, SWEEP } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
+import { defaultTopicLimits, entityKey, pathOf, tenantKey } from '@base-kv/topics'
 import { fuzzService } from '../../serving/test/fuzz-service.ts'
-import { RetainCoprocessor } from '../src/internal.ts'
+import { RetainCoprocessor } from '../src/index.ts'
 
 test('fuzzed retained-message requests are rejected or applied', async () => {
   const tenant = 't'

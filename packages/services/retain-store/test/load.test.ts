@@ -1,12 +1,12 @@
 /** What retain.store reports as load. */
 import { expect } from '@jest/globals'
-import { Retained } from '@base-kv/broker-state/internal'
+import { Retained } from '@base-kv/broker-state'
 import { test } from '@base-kv/sim/stores'
-import { defaultTopicLimits } from '@base-kv/topics/internal'
+import { defaultTopicLimits } from '@base-kv/topics'
 import { costSplitOf, hintsOf } from '../../serving/test/load-hints.ts'
 import { startService } from '../../serving/test/service-cluster.ts'
 import { sweepAll } from '../../serving/test/sweep.ts'
-import { RetainCoprocessor } from '../src/internal.ts'
+import { RetainCoprocessor } from '../src/index.ts'
 
 const tenant = 't'
 

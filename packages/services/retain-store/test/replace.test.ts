@@ -1,11 +1,11 @@
 import { expect } from '@jest/globals'
-import { Retained } from '@base-kv/broker-state/internal'
+import { Retained } from '@base-kv/broker-state'
 import { test } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
-import { defaultTopicLimits as topics } from '@base-kv/topics/internal'
+import { until } from '@base-kv/test-kit'
+import { defaultTopicLimits as topics } from '@base-kv/topics'
 import { startService } from '../../serving/test/service-cluster.ts'
 import { sweepAll } from '../../serving/test/sweep.ts'
-import { RetainCoprocessor } from '../src/internal.ts'
+import { RetainCoprocessor } from '../src/index.ts'
 
 const tenant = 't'
 

@@ -1,16 +1,16 @@
 /** retain.store against a map of topics. */
 import { expect } from '@jest/globals'
-import { prefixEnd } from '@base-kv/base/internal'
-import { allPages, Retained } from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { RangeReader } from '@base-kv/range/internal'
+import { prefixEnd } from '@base-kv/base'
+import { allPages, Retained } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
+import type { RangeReader } from '@base-kv/range'
 import { test } from '@base-kv/sim/stores'
-import { seededRandom } from '@base-kv/test-kit/internal'
-import { defaultTopicLimits, entityKey, levelsOf, matches, pathOf, tenantKey } from '@base-kv/topics/internal'
+import { seededRandom } from '@base-kv/test-kit'
+import { defaultTopicLimits, entityKey, levelsOf, matches, pathOf, tenantKey } from '@base-kv/topics'
 import { startService } from '../../serving/test/service-cluster.ts'
 import { pageSizes } from '../../serving/test/page-sizes.ts'
 import { sweepAll, sweepStep } from '../../serving/test/sweep.ts'
-import { RetainCoprocessor } from '../src/internal.ts'
+import { RetainCoprocessor } from '../src/index.ts'
 
 /** The tenants on both sides of a test's keys have messages that it must not see. */
 async function start() {

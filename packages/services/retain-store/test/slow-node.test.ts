@@ -1,10 +1,10 @@
 /** A search on a saturated node replies before its caller gives up. */
 import { expect } from '@jest/globals'
-import { allPages, Retained } from '@base-kv/broker-state/internal'
+import { allPages, Retained } from '@base-kv/broker-state'
 import { test } from '@base-kv/sim/stores'
-import { defaultTopicLimits } from '@base-kv/topics/internal'
+import { defaultTopicLimits } from '@base-kv/topics'
 import { startSlowService } from '../../serving/test/slow-scans.ts'
-import { RetainCoprocessor } from '../src/internal.ts'
+import { RetainCoprocessor } from '../src/index.ts'
 
 const tenant = 'fleet'
 const packet = Buffer.from('p')

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { pathOf } from '@base-kv/topics/internal'
+import { pathOf } from '@base-kv/topics'
 import { TopicLevelCache } from '../src/topic-level-cache.ts'
 
 /** Returns the names below a topic's levels. `reads` lists the cache misses. */

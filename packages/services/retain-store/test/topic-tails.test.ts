@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { pathOf } from '@base-kv/topics/internal'
+import { pathOf } from '@base-kv/topics'
 import { TopicTails } from '../src/topic-tails.ts'
 
 test('a few tails are indexed for any number of topics, up to the limit for all tenants', () => {

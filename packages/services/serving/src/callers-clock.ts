@@ -2,7 +2,7 @@
  * Broker and node clocks may differ by up to an hour, yet a message must live as long as its broker specified. A request with
  * timestamps therefore carries the caller's current time, and the receiving node converts them to its own clock.
  */
-import type { Clock } from '@base-kv/base/internal'
+import type { Clock } from '@base-kv/base'
 
 /** A smaller offset is attributed to network delay. */
 const CLOCKS_AGREE_MS = 1_000

@@ -1,4 +1,4 @@
-import { type Boundary, compareKeys, contains, KvError } from '@base-kv/base/internal'
+import { type Boundary, compareKeys, contains, KvError } from '@base-kv/base'
 
 export const outsideRange = (): KvError =>
   new KvError('BadVersion', 'the key is no longer in this range', { hint: 'retry: the route has changed' })

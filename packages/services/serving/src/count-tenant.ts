@@ -1,8 +1,8 @@
 /** Counts a tenant's sessions and retained topics at a bounded cost. It uses stale reads, which wake no range. */
-import { type Clock, KvError } from '@base-kv/base/internal'
-import { allPages, Inboxes, isResumable, Retained, type StateCaller } from '@base-kv/broker-state/internal'
-import type { Gateway } from '@base-kv/server/internal'
-import { stateLimits } from '@base-kv/topics/internal'
+import { type Clock, KvError } from '@base-kv/base'
+import { allPages, Inboxes, isResumable, Retained, type StateCaller } from '@base-kv/broker-state'
+import type { Gateway } from '@base-kv/server'
+import { stateLimits } from '@base-kv/topics'
 import { gatewayCaller } from './gateway-caller.ts'
 
 /** A count ends at the first of these limits. */

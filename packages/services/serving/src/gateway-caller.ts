@@ -1,7 +1,7 @@
 /** Lets code inside a node call a service. The gateway finds the range and its leader. */
-import type { StateCaller } from '@base-kv/broker-state/internal'
-import type { Clock } from '@base-kv/base/internal'
-import { CONSISTENCIES, type Deadline, type Gateway } from '@base-kv/server/internal'
+import type { StateCaller } from '@base-kv/broker-state'
+import type { Clock } from '@base-kv/base'
+import { CONSISTENCIES, type Deadline, type Gateway } from '@base-kv/server'
 
 const NOTHING = new Uint8Array(0)
 

@@ -1,8 +1,13 @@
-/** The released API of this package. The list does not grow. */
-// prettier-ignore
-export {
-  callerBehindMs, checkCursor, CLOCKS_DIFFER_MS, type EndStep, findGarbage, type Garbage, gatewayCaller, isFirstStep,
-  type KeyIndex, moveExpiry, outsideRange, queryMessage, readMessage, type RequestDefaults, type SeenKey, servedCall,
-  Sweeper, type SweeperDeps, type SweeperOptions, SweepIndex, twoClocks, type TwoClocks, viewPages, withDefaults,
-} from './internal.ts'
-export { filledIn, type FilledIn, refusePlace, SeenInPassing } from './released.ts'
+/** services/serving: server-side code shared by the MQTT services. */
+export * from './callers-clock.ts'
+export * from './request-defaults.ts'
+export * from './gateway-caller.ts'
+export * from './read-message.ts'
+export * from './check-cursor.ts'
+export * from './sweep-index.ts'
+export * from './served-calls.ts'
+export * from './sweep-step.ts'
+export * from './sweeper.ts'
+export * from './view-pages.ts'
+export * from './count-tenant.ts'
+export * from './page-time.ts'

@@ -1,4 +1,4 @@
-import type { Clock } from '@base-kv/base/internal'
+import type { Clock } from '@base-kv/base'
 
 /**
  * A seek takes two passes of the event loop, which are long on a busy node. A broker that gets no reply in time asks again, and each

@@ -1,5 +1,5 @@
-import { KvError } from '@base-kv/base/internal'
-import type { Decoder } from '@base-kv/broker-state/internal'
+import { KvError } from '@base-kv/base'
+import type { Decoder } from '@base-kv/broker-state'
 
 /**
  * Decodes untrusted bytes.

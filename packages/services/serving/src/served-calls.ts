@@ -1,7 +1,7 @@
 /** gRPC handlers for clients that do not use the library. Each calls the library method of the same name. */
-import { KvError, toKvError } from '@base-kv/base/internal'
-import type { Decoder, Encoder } from '@base-kv/broker-state/internal'
-import type { CallContext, UnaryHandler } from '@base-kv/rpc/internal'
+import { KvError, toKvError } from '@base-kv/base'
+import type { Decoder, Encoder } from '@base-kv/broker-state'
+import type { CallContext, UnaryHandler } from '@base-kv/rpc'
 import { readMessage } from './read-message.ts'
 
 /** @param run calls the library on behalf of `call` */

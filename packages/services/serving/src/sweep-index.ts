@@ -4,8 +4,8 @@
  * one being built. Only a complete, gapless pass replaces the index, which discards deleted keys. There is no index until the
  * first pass ends. Not replicated: each swept replica has its own.
  */
-import { type Boundary, compareKeys, sameBytes } from '@base-kv/base/internal'
-import type { PathText } from '@base-kv/topics/internal'
+import { type Boundary, compareKeys, sameBytes } from '@base-kv/base'
+import type { PathText } from '@base-kv/topics'
 
 export interface SeenKey {
   readonly tenant: string

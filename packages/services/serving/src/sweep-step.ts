@@ -1,7 +1,7 @@
-import { keyAfter } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { RangeReader } from '@base-kv/range/internal'
-import { readEntityKey, textOfBytes } from '@base-kv/topics/internal'
+import { keyAfter } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { RangeReader } from '@base-kv/range'
+import { readEntityKey, textOfBytes } from '@base-kv/topics'
 import type { EndStep } from './sweep-index.ts'
 
 /** Keys scanned per step, and deleted per command. */

@@ -16,11 +16,11 @@ import {
   sleep,
   type Timers,
   toKvError,
-} from '@base-kv/base/internal'
-import { Routes, SWEEP } from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { Range } from '@base-kv/range/internal'
-import type { Gateway } from '@base-kv/server/internal'
+} from '@base-kv/base'
+import { Routes, SWEEP } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
+import type { Range } from '@base-kv/range'
+import type { Gateway } from '@base-kv/server'
 import { CLOCKS_DIFFER_MS } from './callers-clock.ts'
 import { gatewayCaller } from './gateway-caller.ts'
 

@@ -1,5 +1,5 @@
-import type { RangeView } from '@base-kv/storage/internal'
-import type { PairPages } from '@base-kv/topics/internal'
+import type { RangeView } from '@base-kv/storage'
+import type { PairPages } from '@base-kv/topics'
 
 /** Adapts a read view for `skipScan`. */
 export const viewPages =

@@ -1,7 +1,7 @@
 /** Sweeps, splits, merges and leadership transfers between and during the calls of a test. */
-import type { RangeId } from '@base-kv/base/internal'
+import type { RangeId } from '@base-kv/base'
 import { bytes, lead, mergeAt, retry, startKeys, text } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import type { ServiceCluster } from './service-cluster.ts'
 import { executeSweep, FIRST_KEY, sweepStep } from './sweep.ts'
 

@@ -2,8 +2,8 @@
  * Fuzzes one service's commands and queries. A command that passes `check` is logged and applied by every replica, so one that
  * throws on apply would crash them all. A query may throw a KvError.
  */
-import { type Clock, compareKeys, KvError, wholeKeySpace } from '@base-kv/base/internal'
-import type { Coprocessor, RangeReader, RangeWriter } from '@base-kv/range/internal'
+import { type Clock, compareKeys, KvError, wholeKeySpace } from '@base-kv/base'
+import type { Coprocessor, RangeReader, RangeWriter } from '@base-kv/range'
 import {
   type Key,
   keyBytes,
@@ -12,8 +12,8 @@ import {
   type RangeView,
   type ScanOptions,
   type Step,
-} from '@base-kv/storage/internal'
-import { fuzz, VirtualTime } from '@base-kv/test-kit/internal'
+} from '@base-kv/storage'
+import { fuzz, VirtualTime } from '@base-kv/test-kit'
 
 interface Requests {
   /** Feature level that `check` is given. */

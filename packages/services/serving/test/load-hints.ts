@@ -1,5 +1,5 @@
 /** Observes the load that a range reports for what a test does. */
-import { HINT_WINDOW_MS, type SplitHint } from '@base-kv/landscape/internal'
+import { HINT_WINDOW_MS, type SplitHint } from '@base-kv/landscape'
 import { sleep } from '@base-kv/sim/stores'
 import type { ServiceCluster } from './service-cluster.ts'
 

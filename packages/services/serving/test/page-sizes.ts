@@ -1,4 +1,4 @@
-import { allPages, type Page } from '@base-kv/broker-state/internal'
+import { allPages, type Page } from '@base-kv/broker-state'
 
 /** The size of each page, up to the last non-empty one. */
 export async function pageSizes<Reply extends Page>(

@@ -1,10 +1,10 @@
 /** A scripted cluster that runs one service, with a caller and a wall clock that only the test moves. */
-import type { Clock } from '@base-kv/base/internal'
-import type { StateCaller } from '@base-kv/broker-state/internal'
-import type { Coprocessor } from '@base-kv/range/internal'
+import type { Clock } from '@base-kv/base'
+import type { StateCaller } from '@base-kv/broker-state'
+import type { Coprocessor } from '@base-kv/range'
 import { entriesOf, splitAt, startStores, type StoreNode } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
-import { gatewayCaller } from '../src/internal.ts'
+import { until } from '@base-kv/test-kit'
+import { gatewayCaller } from '../src/index.ts'
 
 export type ServiceCluster = Awaited<ReturnType<typeof startService>>
 

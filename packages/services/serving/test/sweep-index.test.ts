@@ -1,7 +1,7 @@
 /** The sweep index covers all keys of a range, or is absent. */
 import { expect, test } from '@jest/globals'
-import { pathOf } from '@base-kv/topics/internal'
-import { type SeenKey, SweepIndex } from '../src/internal.ts'
+import { pathOf } from '@base-kv/topics'
+import { type SeenKey, SweepIndex } from '../src/index.ts'
 
 class Keys {
   readonly topics: string[] = []

@@ -1,6 +1,6 @@
 /** Runs the garbage collection that `Sweeper` runs in the background, at a moment that the test chooses. */
-import { SWEEP } from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { SWEEP } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
 import type { ServiceCluster } from './service-cluster.ts'
 
 export const FIRST_KEY: Uint8Array = new Uint8Array(0)

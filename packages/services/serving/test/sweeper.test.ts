@@ -1,9 +1,9 @@
 import { expect } from '@jest/globals'
-import { KvError, silentLog } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { Gateway, GatewayReply, GatewayRequest } from '@base-kv/server/internal'
+import { KvError, silentLog } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { Gateway, GatewayReply, GatewayRequest } from '@base-kv/server'
 import { sleep, test } from '@base-kv/sim/stores'
-import { Sweeper } from '../src/internal.ts'
+import { Sweeper } from '../src/index.ts'
 
 test.each(['second', 'first'])(
   'a lost range of routes holds back only its own step, whose cursor is %s',

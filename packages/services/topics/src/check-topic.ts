@@ -1,5 +1,5 @@
 /** Validates topic names and filters (MQTT 5, section 4.7). */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 
 export interface TopicLimits {
   readonly bytesMax: number

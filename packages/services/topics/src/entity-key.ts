@@ -1,5 +1,5 @@
 /** Key layout. An entity is a topic, filter or client of a tenant. Its key is a prefix of all its records, and of no others. */
-import { compareKeys, KvError, prefixEnd } from '@base-kv/base/internal'
+import { compareKeys, KvError, prefixEnd } from '@base-kv/base'
 import { byteText, type PathText, textOf } from './path-text.ts'
 import { stateLimits } from './state-limits.ts'
 

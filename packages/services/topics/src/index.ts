@@ -1,10 +1,12 @@
-/** The released API of this package. The list does not grow. */
-// prettier-ignore
-export {
-  afterLevels, belowLevels, besideEntity, beyondRange, byteText, checkFilter, checkName, checkTenant, checkTopic,
-  defaultTopicLimits, entityKey, entityOf, entityText, FilterTree, type Found, inOrder, isHidden, LEVEL_SEPARATOR,
-  levelsOf, matches, matchingFilters, nameOf, nameText, type PairPages, passingTopicLimits, PATH_END, pathIn, pathOf,
-  pathOfLevels, type PathText, readEntityKey, type Search, skipScan, type SkipScanOptions, stateLimits, tenantKey,
-  textOf, textOfBytes, type TopicLimits, topicOf, TopicsOfFilter, TopicTree, type Walk,
-} from './internal.ts'
-export { behindLevels, filtersTaking } from './released.ts'
+/** services/topics: the key encoding of MQTT topics and filters, and wildcard matching. */
+export * from './check-topic.ts'
+export * from './entity-key.ts'
+export * from './filter-tree.ts'
+export * from './matching-filters.ts'
+export * from './in-order.ts'
+export * from './matches.ts'
+export * from './path-text.ts'
+export * from './skip-scan.ts'
+export * from './state-limits.ts'
+export * from './topic-tree.ts'
+export * from './topics-of-filter.ts'

@@ -2,7 +2,7 @@
  * A merge join of the sorted keys on disk with the paths that a `Walk` accepts. The scan seeks over keys that cannot match, so
  * its cost depends on the number of matches and gaps, not on the amount of data.
  */
-import { compareKeys, prefixEnd } from '@base-kv/base/internal'
+import { compareKeys, prefixEnd } from '@base-kv/base'
 import { type PathText, pathIn, textOfBytes } from './path-text.ts'
 
 export interface Walk {

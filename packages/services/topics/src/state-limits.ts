@@ -1,4 +1,4 @@
-import { assert, limits } from '@base-kv/base/internal'
+import { assert, limits } from '@base-kv/base'
 
 /** Fixed limits of the three MQTT services. Their table in docs/limits.md is generated from this. */
 export const stateLimits = {

@@ -8,7 +8,7 @@ import {
   pathOf,
   readEntityKey,
   textOfBytes,
-} from '../src/internal.ts'
+} from '../src/index.ts'
 
 test.each(['a', '/', 'a//b', '$SYS/x', 'house/garden ü'])('%j is a topic and a filter', (text) => {
   expect(checkTopic(text, limits)).toBeNull()

@@ -1,7 +1,7 @@
 /** Checks the searches against the reference definition of matching. */
 import { runInThisContext } from 'node:vm'
 import { describe, expect, test } from '@jest/globals'
-import { compareKeys } from '@base-kv/base/internal'
+import { compareKeys } from '@base-kv/base'
 import * as fc from 'fast-check'
 import {
   matchingFilters,
@@ -17,7 +17,7 @@ import {
   TopicsOfFilter,
   TopicTree,
   type PairPages,
-} from '../src/internal.ts'
+} from '../src/index.ts'
 
 fc.configureGlobal({ seed: 1 })
 

@@ -1,6 +1,6 @@
 /** Puts or gets through the client library, from a process of its own. */
 import { join } from 'node:path'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import type { Children } from './children.ts'
 import type { ClientLoadOptions, ClientLoadResult } from './client-load.ts'
 import { CLONE } from './suite-run.ts'

@@ -1,9 +1,9 @@
 /** etcd processes, three by default, with default settings except for the disk quota and a memory limit, queried through their JSON gateway. */
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import type { Child, Children } from './children.ts'
-import { freePorts } from '@base-kv/test-kit/internal'
+import { freePorts } from '@base-kv/test-kit'
 import { type Leader, LOOPBACK, type System } from './system.ts'
 import { until } from './until.ts'
 

@@ -1,7 +1,7 @@
 /** The load of the fill curve: new random keys at full speed, and one small put at a time beside them. */
 import { createHash, randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { openClient } from '@base-kv/client/internal'
 import { Connection } from './load/connection.ts'
 import { uniform } from './load/data-set.ts'

@@ -1,5 +1,5 @@
 /** `--suite growth --fill GB`: fills one system after another at full speed, and restarts each when nearly empty and when full. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import type { Children } from './children.ts'
 import { startEtcd } from './etcd-cluster.ts'
 import { checkPairs, fillPairs, type FillStep, PAIR_BYTES } from './fill-load.ts'

@@ -3,10 +3,10 @@
  * constantly changing metrics. It reports its traffic rarely, because each report costs as much as a probe.
  */
 import { randomUUID } from 'node:crypto'
-import { hostId, silentLog } from '@base-kv/base/internal'
-import { realClock, realRandom, realTimers } from '@base-kv/config/internal'
-import { Overlay } from '@base-kv/overlay/internal'
-import { startRpcServer } from '@base-kv/rpc/internal'
+import { hostId, silentLog } from '@base-kv/base'
+import { realClock, realRandom, realTimers } from '@base-kv/config'
+import { Overlay } from '@base-kv/overlay'
+import { startRpcServer } from '@base-kv/rpc'
 
 const RANGES = 30
 

@@ -1,5 +1,5 @@
 /** Parses the output of nghttp2's h2load, which floods the admin API in `--suite admin`. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 
 interface Summary {
   readonly answered: number

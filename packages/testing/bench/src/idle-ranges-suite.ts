@@ -1,6 +1,6 @@
 /** Measures the start time and idle cost of three nodes with many idle ranges. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { KvError, toKvError } from '@base-kv/base/internal'
+import { KvError, toKvError } from '@base-kv/base'
 import { type KvClient, openClient } from '@base-kv/client/internal'
 import type { OurSystem } from './our-cluster.ts'
 import { runs } from './process-stat.ts'

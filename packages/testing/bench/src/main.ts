@@ -1,7 +1,7 @@
 /** `npm run bench`. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { codeWord, toKvError } from '@base-kv/base/internal'
+import { codeWord, toKvError } from '@base-kv/base'
 import { elasticReport } from './capped/elastic-report.ts'
 import { runElasticBench } from './capped/elastic-suite.ts'
 import { scaleReport } from './capped/scale-report.ts'

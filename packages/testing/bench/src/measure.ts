@@ -1,5 +1,5 @@
 /** Measures workloads on several clusters in alternating rounds, so that the machine's drift affects all alike. */
-import { KvError, toKvError } from '@base-kv/base/internal'
+import { KvError, toKvError } from '@base-kv/base'
 import type { Children } from './children.ts'
 import { clientLoad } from './client-suite.ts'
 import { isValueFor, keyOf, uniform } from './load/data-set.ts'

@@ -1,5 +1,5 @@
 /** Counts of the nodes' work, from their Prometheus metrics. Unlike times, they hardly depend on the machine's speed. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { until } from './until.ts'
 
 const SCRAPE_WITHIN_MS = 30_000

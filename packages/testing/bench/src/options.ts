@@ -1,7 +1,7 @@
 /** The command line. */
 import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
-import { KvError, overriddenOptions } from '@base-kv/base/internal'
+import { KvError, overriddenOptions } from '@base-kv/base'
 import { SOAK_SECONDS } from './soak/verdict.ts'
 import {
   BALANCING_SECONDS,

@@ -5,9 +5,9 @@
  * line.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { KvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { type ClientBidi, openChannel } from '@base-kv/rpc/internal'
+import type { KvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { type ClientBidi, openChannel } from '@base-kv/rpc'
 import { keyAt } from './call-body.ts'
 import { percentile } from './statistics.ts'
 

@@ -1,5 +1,5 @@
 /** Splits a cluster's key space and places its leaders. The cluster's balancers must not undo either. */
-import { clusterView, type RangeView } from '@base-kv/health/internal'
+import { clusterView, type RangeView } from '@base-kv/health'
 import type { OurSystem } from './our-cluster.ts'
 import { until } from './until.ts'
 

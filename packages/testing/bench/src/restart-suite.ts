@@ -1,5 +1,5 @@
 /** Kills all nodes right after a load on many ranges, and measures the time until every range accepts a put. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { openClient } from '@base-kv/client/internal'
 import { keyAt } from './call-body.ts'
 import type { Children } from './children.ts'

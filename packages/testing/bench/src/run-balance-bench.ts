@@ -1,8 +1,8 @@
 /** The suite `balance`: how fast a cluster converges, and what balancers gain under skew and with a slow node. */
-import { assert } from '@base-kv/base/internal'
+import { assert } from '@base-kv/base'
 import { openClient } from '@base-kv/client/internal'
-import { type ClusterView, clusterView } from '@base-kv/health/internal'
-import { measureLargeCluster } from '@base-kv/sim/internal'
+import { type ClusterView, clusterView } from '@base-kv/health'
+import { measureLargeCluster } from '@base-kv/sim'
 import { balanceScenarios, runScenario } from './balance-scenarios.ts'
 import type { Machine } from './machine.ts'
 import { type OurSystem, startOurs } from './our-cluster.ts'

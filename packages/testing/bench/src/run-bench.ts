@@ -1,7 +1,7 @@
 /** One benchmark run: starts the systems, runs the suites in order, and stops everything. */
 import { execFileSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { measureAdmin } from './admin-suite.ts'
 import type { Child, Children } from './children.ts'
 import { ETCD_SOURCES, startEtcd } from './etcd-cluster.ts'

@@ -1,5 +1,5 @@
 /** The suite `gossip`: runs its parts in sequence on its own processes, and simulates clusters too large for one machine. */
-import { idleGossipCost } from '@base-kv/sim/internal'
+import { idleGossipCost } from '@base-kv/sim'
 import { measureDepartures, measurePropagation, measureIdleCost, type IdleCost, typical } from './gossip-suite.ts'
 import type { Machine } from './machine.ts'
 import type { BenchOptions } from './options.ts'

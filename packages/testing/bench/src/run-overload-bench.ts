@@ -3,9 +3,9 @@
  * peak throughput, reject the rest promptly with an error, keep their leader, and bound their memory.
  */
 import { fileURLToPath } from 'node:url'
-import { assert, KvError } from '@base-kv/base/internal'
+import { assert, KvError } from '@base-kv/base'
 import { openClient } from '@base-kv/client/internal'
-import { clusterView, type RangeView } from '@base-kv/health/internal'
+import { clusterView, type RangeView } from '@base-kv/health'
 import { keyAt, VALUE_BYTES } from './call-body.ts'
 import type { Child, Children } from './children.ts'
 import type { Machine } from './machine.ts'

@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, statfsSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { diskSize, KvError } from '@base-kv/base/internal'
+import { diskSize, KvError } from '@base-kv/base'
 
 const TMPFS = 0x0102_1994
 const RAMFS = 0x8584_58f6

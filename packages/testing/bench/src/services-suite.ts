@@ -1,7 +1,7 @@
 /** Measures the MQTT services through the brokers' library: searches among many entries, and queue throughput. */
-import { assert } from '@base-kv/base/internal'
-import type { BrokerState } from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { assert } from '@base-kv/base'
+import type { BrokerState } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
 import { fewOf, filterOf, packetOf, routeOf, scattered, type Shape, topicOf } from './services-entries.ts'
 import { median, percentile } from './statistics.ts'
 

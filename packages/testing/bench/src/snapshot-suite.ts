@@ -4,7 +4,7 @@
  */
 import { randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { type KvClient, openClient } from '@base-kv/client/internal'
 import { KEY_BYTES, keyAt } from './call-body.ts'
 import type { OurSystem } from './our-cluster.ts'

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { Children } from './children.ts'
 import { describeMachine, type Machine } from './machine.ts'
 import { makeScratchFolder } from './scratch-folder.ts'

@@ -1,5 +1,5 @@
-import { KvError } from '@base-kv/base/internal'
-import { poll } from '@base-kv/test-kit/internal'
+import { KvError } from '@base-kv/base'
+import { poll } from '@base-kv/test-kit'
 
 /** The suites report a process that has exited as an InternalError. */
 const isFatal = (thrown: unknown): boolean => thrown instanceof KvError && thrown.code === 'InternalError'

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { parseOptions, withDefaults } from '../src/options.ts'
 
 describe('the command line', () => {

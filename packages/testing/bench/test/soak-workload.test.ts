@@ -1,7 +1,7 @@
 import assert from 'node:assert'
 import { expect, test } from '@jest/globals'
 import type { CurrentClient } from '@base-kv/client/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { keysWorkload } from '../src/soak/kv-workloads.ts'
 import { finishAll, STALL_MS, type Workload, WorkloadRunner } from '../src/soak/workload.ts'
 

@@ -1,6 +1,6 @@
 /** The bits that a run has flipped. Each is followed until its node has quarantined the store. */
 import { join } from 'node:path'
-import { dataPath, isAlive, type TemporaryCluster } from '@base-kv/cli/internal'
+import { dataPath, isAlive, type TemporaryCluster } from '@base-kv/cli'
 import { flipBit, type FlippedBit } from './flip-bit.ts'
 import { waitFor, whyUnhealthy } from './health.ts'
 import { findQuarantine } from './node-logs.ts'

@@ -1,7 +1,7 @@
 /** One range change, as an operator would make it. `dice` selects the range and nodes. */
-import { shortRangeId } from '@base-kv/base/internal'
+import { shortRangeId } from '@base-kv/base'
 import { openClient } from '@base-kv/client/internal'
-import { clusterView } from '@base-kv/health/internal'
+import { clusterView } from '@base-kv/health'
 import { VOTERS } from './health.ts'
 import { LETTERS } from './letters.ts'
 import type { RangeChange } from './schedule.ts'

@@ -1,7 +1,7 @@
 /** Corrupts the files of a stopped node. */
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { dataPath } from '@base-kv/cli/internal'
+import { dataPath } from '@base-kv/cli'
 
 /**
  * Inverts one byte in the largest table or write-ahead log of kv.store's data.

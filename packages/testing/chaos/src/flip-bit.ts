@@ -1,7 +1,7 @@
 /** Flips one bit in a table of a stopped node, as a failing medium does. */
 import { readFile, stat, utimes, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { liveTables, tableName } from '@base-kv/storage/internal'
+import { liveTables, tableName } from '@base-kv/storage'
 
 /** A put at the start of a block: `s`, a slot of eight bytes, a key of the compaction workload, and LevelDB's type. */
 // oxlint-disable-next-line no-control-regex

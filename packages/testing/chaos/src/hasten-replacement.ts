@@ -1,7 +1,7 @@
 /** By default a dead replica is replaced after a minute, which is longer than a run waits for the cluster to heal. */
-import { KvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { openChannel } from '@base-kv/rpc/internal'
+import { KvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { openChannel } from '@base-kv/rpc'
 
 const AFTER_MS = 5_000
 const WITHIN_MS = 10_000

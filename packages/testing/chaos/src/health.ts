@@ -1,11 +1,11 @@
 /** Checks that a cluster has healed itself and that its replicas are equal. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { toKvError } from '@base-kv/base/internal'
-import { fetchView, type TemporaryCluster } from '@base-kv/cli/internal'
-import type { ClusterView, RangeView } from '@base-kv/health/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { openChannel } from '@base-kv/rpc/internal'
-import type { GetOperation } from '@base-kv/test-kit/internal'
+import { toKvError } from '@base-kv/base'
+import { fetchView, type TemporaryCluster } from '@base-kv/cli'
+import type { ClusterView, RangeView } from '@base-kv/health'
+import { v1 } from '@base-kv/protocol'
+import { openChannel } from '@base-kv/rpc'
+import type { GetOperation } from '@base-kv/test-kit'
 import { sharedClock } from './shared-clock.ts'
 import type { Period } from './silence.ts'
 

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { openClient } from '@base-kv/client/internal'
-import { seededRandom, startRegisterLoad } from '@base-kv/test-kit/internal'
+import { seededRandom, startRegisterLoad } from '@base-kv/test-kit'
 import { LETTERS } from './letters.ts'
 import type { LoadOrder, LoadReport } from './load.ts'
 import { sharedClock } from './shared-clock.ts'

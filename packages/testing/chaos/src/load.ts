@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { KvError } from '@base-kv/base/internal'
-import type { RegisterOperation } from '@base-kv/test-kit/internal'
+import { KvError } from '@base-kv/base'
+import type { RegisterOperation } from '@base-kv/test-kit'
 import type { ClientRequest } from './silence.ts'
 
 /** The only argument of a load process. */

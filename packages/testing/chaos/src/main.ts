@@ -1,5 +1,5 @@
 /** `npm run chaos`. */
-import { codeWord, errorCodes, type KvErrorCode, toKvError } from '@base-kv/base/internal'
+import { codeWord, errorCodes, type KvErrorCode, toKvError } from '@base-kv/base'
 import { help, list, parseOptions } from './options.ts'
 import { becomeRootOfOwnNetworks } from './own-user.ts'
 import { runChaos } from './run-chaos.ts'

@@ -2,9 +2,9 @@
  * Executes the fault schedule. Faults overlap: a node that two faults hold in the same way is released when the last one ends.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { toKvError } from '@base-kv/base/internal'
-import { fetchView, type TemporaryCluster } from '@base-kv/cli/internal'
-import type { ClusterView } from '@base-kv/health/internal'
+import { toKvError } from '@base-kv/base'
+import { fetchView, type TemporaryCluster } from '@base-kv/cli'
+import type { ClusterView } from '@base-kv/health'
 import { BitFlips } from './bit-flips.ts'
 import { changeRanges } from './change-ranges.ts'
 import { corruptStore } from './corrupt-store.ts'

@@ -1,7 +1,7 @@
 /** Checks the nodes' logs for problems that clients would not notice. */
 import { existsSync } from 'node:fs'
 import { open } from 'node:fs/promises'
-import { logPath } from '@base-kv/cli/internal'
+import { logPath } from '@base-kv/cli'
 
 /** No fault may cause these messages, except that a node whose files were corrupted reports that. */
 export const NEVER = [

@@ -2,9 +2,9 @@
 import { execFile } from 'node:child_process'
 import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
-import { errorCodes, KvError } from '@base-kv/base/internal'
-import { cliMain, dataPath, environmentForNodes, type TemporaryCluster } from '@base-kv/cli/internal'
-import { freePorts } from '@base-kv/test-kit/internal'
+import { errorCodes, KvError } from '@base-kv/base'
+import { cliMain, dataPath, environmentForNodes, type TemporaryCluster } from '@base-kv/cli'
+import { freePorts } from '@base-kv/test-kit'
 import { waitFor } from './health.ts'
 
 const TIMEOUT_MS = 60_000

@@ -1,6 +1,6 @@
 /** The command line. */
 import { parseArgs } from 'node:util'
-import { KvError, overriddenOptions } from '@base-kv/base/internal'
+import { KvError, overriddenOptions } from '@base-kv/base'
 import { faultsInWords, type ProfileName, profiles } from './schedule.ts'
 
 export interface ChaosOptions {

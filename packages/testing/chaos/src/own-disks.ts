@@ -13,9 +13,9 @@ import {
   statfsSync,
 } from 'node:fs'
 import { basename, join } from 'node:path'
-import { diskSize } from '@base-kv/base/internal'
-import { exitCleanup } from '@base-kv/cli/internal'
-import { isMachineRoot } from '@base-kv/test-kit/internal'
+import { diskSize } from '@base-kv/base'
+import { exitCleanup } from '@base-kv/cli'
+import { isMachineRoot } from '@base-kv/test-kit'
 
 const MIB = 1024 * 1024
 const DISK_BYTES = 512 * MIB

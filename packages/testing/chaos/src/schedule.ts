@@ -2,8 +2,8 @@
  * The fault schedule, drawn from the seed before the run. A target is drawn as a number (`dice`), because leaders and ranges
  * are known only at run time.
  */
-import type { Random } from '@base-kv/base/internal'
-import { seededRandom } from '@base-kv/test-kit/internal'
+import type { Random } from '@base-kv/base'
+import { seededRandom } from '@base-kv/test-kit'
 
 /** The infrastructure that a fault needs. */
 export type Need = 'networks' | 'links' | 'disks' | 'clocks'

@@ -1,4 +1,4 @@
-import type { Clock } from '@base-kv/base/internal'
+import type { Clock } from '@base-kv/base'
 
 /** The system's monotonic clock. All processes on the machine share it, so their histories can be merged. */
 export const sharedClock: Clock = {

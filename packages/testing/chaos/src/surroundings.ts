@@ -1,8 +1,8 @@
 /** The infrastructure for a run's faults: a network, a disk and a clock for each node. */
 import { join } from 'node:path'
-import { KvError } from '@base-kv/base/internal'
-import type { NodeSurroundings } from '@base-kv/cli/internal'
-import { SeparateNetworks, whyNoDisturbance, whyNoNetworks } from '@base-kv/test-kit/internal'
+import { KvError } from '@base-kv/base'
+import type { NodeSurroundings } from '@base-kv/cli'
+import { SeparateNetworks, whyNoDisturbance, whyNoNetworks } from '@base-kv/test-kit'
 import { FalseClocks, whyNoFalseClocks } from './false-clocks.ts'
 import { OwnDisks, whyNoOwnDisks } from './own-disks.ts'
 import { type Need, needOf, type ProfileName, profiles } from './schedule.ts'

@@ -1,6 +1,6 @@
 /** Monitors the cluster during faults, for leader changes and for nodes that exit by themselves. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { isAlive, fetchView, type TemporaryCluster } from '@base-kv/cli/internal'
+import { isAlive, fetchView, type TemporaryCluster } from '@base-kv/cli'
 
 const EVERY_MS = 400
 const DESCRIBE_TIMEOUT_MS = 1_000

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import type { RangeView } from '@base-kv/health/internal'
+import type { RangeView } from '@base-kv/health'
 import { Checker } from '../src/compaction/checker.ts'
 import { compareReplicas, type ReplicaContents } from '../src/compaction/compare-replicas.ts'
 import { HISTORY_MS, type KeyState, Model } from '../src/compaction/model.ts'

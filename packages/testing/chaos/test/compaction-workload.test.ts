@@ -1,6 +1,6 @@
 import { deflateSync } from 'node:zlib'
 import { expect, test } from '@jest/globals'
-import { seededRandom } from '@base-kv/test-kit/internal'
+import { seededRandom } from '@base-kv/test-kit'
 import { decodeValue, encodeValue, VALUE_BYTES } from '../src/compaction/values.ts'
 import { allKeys, hotKeys, type PlannedWrite, planWrites } from '../src/compaction/write-plan.ts'
 

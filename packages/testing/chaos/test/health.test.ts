@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { checkLinearizability, type RegisterOperation } from '@base-kv/test-kit/internal'
+import { checkLinearizability, type RegisterOperation } from '@base-kv/test-kit'
 import { asReads, whyUnhealthy } from '../src/health.ts'
 
 type View = Parameters<typeof whyUnhealthy>[0]

@@ -1,5 +1,5 @@
 /** Transfers between accounts in different ranges. An absent account has balance 0, so the balances always sum to 0. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { text, type Workload } from './workload.ts'
 
 export const ACCOUNT = 'account'

@@ -1,5 +1,5 @@
 /** Increments of one key: each is applied once, and none is lost. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import type { Client } from '@base-kv/client/internal'
 import type { Workload } from './workload.ts'
 

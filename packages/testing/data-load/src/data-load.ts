@@ -1,4 +1,4 @@
-import { type KvErrorCode, toKvError } from '@base-kv/base/internal'
+import { type KvErrorCode, toKvError } from '@base-kv/base'
 import type { Mirror as AtomicMirror } from '@base-kv/client/internal'
 import { checkedMirror, loadMirror, mirrorDifference } from './atomic-mirror.ts'
 import { audit, batch, transfer } from './bank.ts'

@@ -1,2 +1,3 @@
-/** The released API of this package. The list does not grow. */
-export { DataLoad, type DataLoadDeps, type DataLoadOptions } from './internal.ts'
+/** Self-checking workloads for transactions, watch, expiry and locks, shared by the simulator and the chaos run. */
+export { DataLoad } from './data-load.ts'
+export type { DataLoadDeps, DataLoadOptions } from './workload.ts'

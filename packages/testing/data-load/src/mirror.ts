@@ -1,5 +1,5 @@
 /** A map rebuilt from a watch, which either stays open or keeps resuming from the cursor of an arbitrary event. */
-import { toKvError } from '@base-kv/base/internal'
+import { toKvError } from '@base-kv/base'
 import type { WatchEvent } from '@base-kv/client/internal'
 import { ACCOUNT, parseAccount } from './bank.ts'
 import { EXPIRING } from './expiry.ts'

@@ -1,5 +1,5 @@
 /** Checks that a snapshot shows one instant: whole transactions, and writes in the order in which they were acknowledged. */
-import { toKvError } from '@base-kv/base/internal'
+import { toKvError } from '@base-kv/base'
 import type { CurrentClient } from '@base-kv/client/internal'
 import { ACCOUNT, parseAccount } from './bank.ts'
 import { text, type Workload } from './workload.ts'

@@ -1,4 +1,4 @@
-import type { Clock, Random } from '@base-kv/base/internal'
+import type { Clock, Random } from '@base-kv/base'
 import type { KvClient } from '@base-kv/client/internal'
 
 export interface DataLoadOptions {

@@ -1,4 +1,4 @@
-import { AssertionError } from '@base-kv/base/internal'
+import { AssertionError } from '@base-kv/base'
 import { Violation } from './checkers/violation.ts'
 import type { SeedOutcome } from './seed-report.ts'
 

@@ -1,4 +1,4 @@
-import type { Config, Member } from '@base-kv/raft/internal'
+import type { Config, Member } from '@base-kv/raft'
 import { quorumOf } from './raft/members.ts'
 
 /** Takes candidates in order, skipping each one whose loss would leave some configuration without a quorum. */

@@ -1,6 +1,6 @@
 /** The options of `npm run sim`. */
 import { parseArgs } from 'node:util'
-import { overriddenOptions } from '@base-kv/base/internal'
+import { overriddenOptions } from '@base-kv/base'
 
 export const usage = `Runs base-kv on a simulated clock, network and disk. The same seed always produces the same run.
 

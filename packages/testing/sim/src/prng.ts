@@ -1,4 +1,4 @@
-import type { Random } from '@base-kv/base/internal'
+import type { Random } from '@base-kv/base'
 
 /**
  * A run's only source of randomness: sfc32, seeded through splitmix32. `fork` returns an independent stream, so that extra

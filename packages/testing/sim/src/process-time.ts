@@ -7,7 +7,7 @@
  */
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { syncBuiltinESMExports } from 'node:module'
-import type { Clock, Random, Timers } from '@base-kv/base/internal'
+import type { Clock, Random, Timers } from '@base-kv/base'
 import { builtinReplacements } from './builtin-hooks.ts'
 
 export interface Actor {

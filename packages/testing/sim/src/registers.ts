@@ -1,4 +1,4 @@
-import { EntryType, type Config, type Entry, type SnapshotMeta } from '@base-kv/raft/internal'
+import { EntryType, type Config, type Entry, type SnapshotMeta } from '@base-kv/raft'
 import { decodeCommand, fingerprint, keyCount } from './raft/command.ts'
 import { configOf } from './raft/log-image.ts'
 

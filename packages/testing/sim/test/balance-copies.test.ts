@@ -1,6 +1,6 @@
 /** What the balancers copy when a node leaves, and how they divide data among unequal disks. */
 import { describe, expect, test } from '@jest/globals'
-import { spread, voterCounts } from '@base-kv/test-kit/internal'
+import { spread, voterCounts } from '@base-kv/test-kit'
 import { type ClusterSetting, GrownCluster, MIB, topologies } from './grown-cluster.ts'
 
 describe('a node that leaves', () => {

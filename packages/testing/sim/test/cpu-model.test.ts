@@ -1,6 +1,6 @@
 /** The balancers' model must stay near real nodes. The README of this package says how those were measured. */
 import { expect, test } from '@jest/globals'
-import { ModelCluster } from '@base-kv/test-kit/internal'
+import { ModelCluster } from '@base-kv/test-kit'
 import { CAPPED_CORE, serviceOf, WHOLE_CORE } from '../src/balance/cpu-model.ts'
 import { demandsOf, servedRange } from '../src/balance/demand.ts'
 import { PacedCopies } from '../src/balance/paced-copies.ts'

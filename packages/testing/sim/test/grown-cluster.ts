@@ -1,6 +1,6 @@
 /** A model cluster that has grown from three nodes and converged, and what it copies when one node leaves or joins. */
-import { builtInFactories } from '@base-kv/balancers/internal'
-import type { StoreDescriptor } from '@base-kv/landscape/internal'
+import { builtInFactories } from '@base-kv/balancers'
+import type { StoreDescriptor } from '@base-kv/landscape'
 import { configure, FactoryRegistry, type Rules, settingsOf } from '@base-kv/runtime/internal'
 import {
   BalancerHarness,
@@ -9,7 +9,7 @@ import {
   type ModelStore,
   seededRandom,
   VirtualTime,
-} from '@base-kv/test-kit/internal'
+} from '@base-kv/test-kit'
 import { leastChanges } from '../src/balance/least-changes.ts'
 
 export const MIB = 1_048_576

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { mutants, runSeed } from '../src/internal.ts'
+import { mutants, runSeed } from '../src/index.ts'
 import { ownProcess } from '../src/own-process.ts'
 
 test('`npm run sim -- --mutants` catches every mutant', async () => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
-import { type Entry, type Member, type SnapshotMeta } from '@base-kv/raft/internal'
-import { EventHeap } from '@base-kv/test-kit/internal'
+import { type Entry, type Member, type SnapshotMeta } from '@base-kv/raft'
+import { EventHeap } from '@base-kv/test-kit'
 import { encodeCommand } from '../src/raft/command.ts'
 import { Disk, emptyRecord } from '../src/raft/disk.ts'
 import { Coverage } from '../src/faults.ts'

@@ -1,8 +1,8 @@
 /** Whatever state one range or node is in, the balancers still relieve the others. */
 import { describe, expect, test } from '@jest/globals'
-import { builtInFactories } from '@base-kv/balancers/internal'
+import { builtInFactories } from '@base-kv/balancers'
 import { configure, explain, FactoryRegistry } from '@base-kv/runtime/internal'
-import { ModelNodes, seededRandom, VirtualTime, voterCounts } from '@base-kv/test-kit/internal'
+import { ModelNodes, seededRandom, VirtualTime, voterCounts } from '@base-kv/test-kit'
 import { CAPPED_CORE } from '../src/balance/cpu-model.ts'
 import { LoadedCluster } from '../src/balance/loaded-cluster.ts'
 import type { Stream, Workload } from '../src/balance/workloads.ts'

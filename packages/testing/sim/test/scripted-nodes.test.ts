@@ -1,6 +1,6 @@
 import { expect } from '@jest/globals'
 import { ClientLoad, converged, NodeCluster, sleep, startNodes, test, text } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 test('a client outlives the crash and restart of the leader', async () => {
   const c = await startNodes(3)

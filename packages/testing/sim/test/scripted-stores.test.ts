@@ -13,7 +13,7 @@ import {
   startStores,
   test,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 
 test('a crash keeps acknowledged writes, and ends the calls that were waiting', async () => {
   const c = await startStores(3)

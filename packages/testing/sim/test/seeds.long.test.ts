@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { runSeed } from '../src/internal.ts'
+import { runSeed } from '../src/index.ts'
 import { ownProcess as sim } from '../src/own-process.ts'
 
 test('the same seed gives the same trace, byte for byte', () => {

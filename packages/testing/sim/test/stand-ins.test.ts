@@ -1,7 +1,7 @@
 /** The small stand-ins for real sizes. A limit that the product copies as it loads would stop having an effect unseen. */
 import { expect } from '@jest/globals'
-import { toKvError } from '@base-kv/base/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { toKvError } from '@base-kv/base'
+import { until } from '@base-kv/test-kit'
 import { CongestionWindow } from '../src/nodes/congestion-window.ts'
 import { noBalancers, putAt, sleep, startNodes, test } from '../src/scripted/nodes.ts'
 import { requestTableOf } from '../src/stores/limits.ts'

@@ -1,9 +1,9 @@
 /** Asks what-if on a node of a random model cluster, then applies the scenario and runs until the cluster is quiet. */
-import { builtInFactories } from '@base-kv/balancers/internal'
-import type { Random } from '@base-kv/base/internal'
+import { builtInFactories } from '@base-kv/balancers'
+import type { Random } from '@base-kv/base'
 import { type Configured, configure, FactoryRegistry, type Override, settingsOf } from '@base-kv/runtime/internal'
-import { project, type Projection, type Scenario } from '@base-kv/steering/internal'
-import { ModelNodes, seededRandom, VirtualTime } from '@base-kv/test-kit/internal'
+import { project, type Projection, type Scenario } from '@base-kv/steering'
+import { ModelNodes, seededRandom, VirtualTime } from '@base-kv/test-kit'
 import { LoadedCluster } from '../src/balance/loaded-cluster.ts'
 import type { Stream } from '../src/balance/workloads.ts'
 

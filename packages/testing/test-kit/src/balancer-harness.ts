@@ -1,5 +1,5 @@
 /** Evaluates one balancer repeatedly on a model cluster, without gossip delay. */
-import { effectiveRoute } from '@base-kv/landscape/internal'
+import { effectiveRoute } from '@base-kv/landscape'
 import {
   type Balancer,
   healthOf,

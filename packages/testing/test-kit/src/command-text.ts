@@ -1,6 +1,6 @@
 /** Prints balancer commands for tests and simulators: in `1 transferLeader 3 to 2`, store 1 transfers range 3 to store 2. */
-import { parseRangeId, type StoreId } from '@base-kv/base/internal'
-import type { Command } from '@base-kv/landscape/internal'
+import { parseRangeId, type StoreId } from '@base-kv/base'
+import type { Command } from '@base-kv/landscape'
 import { modelStoreNumber } from './model-cluster.ts'
 
 export function commandText(command: Command): string {

@@ -6,7 +6,7 @@
  * The CLI's temporary clusters reserve their base port in the same way.
  */
 import { createServer, type Server } from 'node:net'
-import { ADMIN_PORT_OFFSET } from '@base-kv/base/internal'
+import { ADMIN_PORT_OFFSET } from '@base-kv/base'
 
 const FIRST = 12_000
 const BLOCK_SPACING = 100

@@ -5,7 +5,7 @@
  * In the unit tests each decoder gets a few inputs; `npm run fuzz` gives each a million.
  */
 import { getHeapStatistics } from 'node:v8'
-import { KvError, type Random } from '@base-kv/base/internal'
+import { KvError, type Random } from '@base-kv/base'
 import { seededRandom } from './seeded-random.ts'
 
 export interface FuzzTarget {

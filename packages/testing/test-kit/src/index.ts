@@ -1,12 +1,18 @@
-/** The released API of this package. The list does not grow. */
-// prettier-ignore
-export {
-  BalancerHarness, checkLinearizability, checkScript, commandText, type CompareAndSetOperation, type DeleteOperation,
-  type Disturbance, freeBasePort, freePorts, fuzz, type GetOperation, isMachineRoot, leaderCounts,
-  type LinearizabilityReport, membersText, ModelCluster, modelLoad, type ModelMembers, ModelNodes, type ModelRange,
-  modelStore, type ModelStore, modelStoreNumber, parseScript, poll, type PutOperation, reasonText, type RegisterClient,
-  type RegisterLoad, type RegisterLoadOptions, type RegisterOperation, type RegisterValue, releasePorts, runScript,
-  type Script, type ScriptBlock, type ScriptCommand, seededRandom, SeparateNetworks, spread, startRegisterLoad,
-  UNKNOWN_MAX, until, VirtualTime, voterCounts, whyNoDisturbance, whyNoNetworks,
-} from './internal.ts'
-export { Looking } from './released.ts'
+/** testing/test-kit: utilities shared by the tests of several packages. */
+export { type Event, EventHeap } from './event-heap.ts'
+export { freeBasePort, freePorts, releasePorts } from './free-ports.ts'
+export { fuzz, fuzzBatches, fuzzRandom } from './fuzz.ts'
+export * from './linearizability.ts'
+export * from './command-text.ts'
+export { BalancerHarness } from './balancer-harness.ts'
+export { isLinuxFor } from './is-linux.ts'
+export { isMachineRoot } from './machine-root.ts'
+export * from './model-cluster.ts'
+export { ModelNodes } from './model-nodes.ts'
+export { retainedBytes } from './retained-bytes.ts'
+export { checkScript, parseScript, runScript, type Script, type ScriptBlock, type ScriptCommand } from './script.ts'
+export { seededRandom } from './seeded-random.ts'
+export { type Disturbance, SeparateNetworks, whyNoDisturbance, whyNoNetworks } from './separate-networks.ts'
+export { type RegisterClient, type RegisterLoad, type RegisterLoadOptions, startRegisterLoad } from './register-load.ts'
+export { VirtualTime } from './virtual-time.ts'
+export { poll, until } from './until.ts'

@@ -11,7 +11,7 @@ import {
   storeId,
   term,
   wholeKeySpace,
-} from '@base-kv/base/internal'
+} from '@base-kv/base'
 import {
   type ChangeReplicas,
   type Command,
@@ -29,7 +29,7 @@ import {
   type SplitLoad,
   type SplitRange,
   type StoreDescriptor,
-} from '@base-kv/landscape/internal'
+} from '@base-kv/landscape'
 
 const storeIds: StoreId[] = []
 const rangeIds: RangeId[] = []

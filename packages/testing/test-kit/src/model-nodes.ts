@@ -3,14 +3,14 @@
  * gossip, which reaches each after its own random delay. Commands take time, and new members must first copy the data, as in a
  * real store.
  */
-import type { Random, StoreId, Timers } from '@base-kv/base/internal'
+import type { Random, StoreId, Timers } from '@base-kv/base'
 import {
   type Command,
   type Landscape,
   landscapeOf,
   type MergeRanges,
   type StoreDescriptor,
-} from '@base-kv/landscape/internal'
+} from '@base-kv/landscape'
 import {
   type CommandResult,
   type Configured,

@@ -2,7 +2,7 @@
  * A continuous register workload that records its history for `checkLinearizability`. Each client has one operation in flight,
  * and all share the keys. A key is retired after a few unknown outcomes, because each doubles the checker's states.
  */
-import { type Clock, type KvErrorCode, type Random, toKvError } from '@base-kv/base/internal'
+import { type Clock, type KvErrorCode, type Random, toKvError } from '@base-kv/base'
 import { type RegisterOperation, type RegisterValue, UNKNOWN_MAX } from './linearizability.ts'
 
 /** Failures must be KvErrors, whose `applied` decides how they are recorded. */

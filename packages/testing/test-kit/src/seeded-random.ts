@@ -1,4 +1,4 @@
-import type { Random } from '@base-kv/base/internal'
+import type { Random } from '@base-kv/base'
 
 /** A seeded generator that gives the same sequence on every machine. */
 export function seededRandom(seed: number): Random {

@@ -1,5 +1,5 @@
 /** A clock and timers that advance only when the test says so. */
-import type { Clock, Timers } from '@base-kv/base/internal'
+import type { Clock, Timers } from '@base-kv/base'
 import { EventHeap } from './event-heap.ts'
 
 export class VirtualTime implements Clock, Timers {

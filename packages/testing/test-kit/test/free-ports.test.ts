@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
-import { freeBasePort, freePorts, releasePorts } from '../src/internal.ts'
+import { freeBasePort, freePorts, releasePorts } from '../src/index.ts'
 
 // Every search starts at the same block.
 beforeEach(() => void jest.spyOn(Math, 'random').mockReturnValue(0.5))

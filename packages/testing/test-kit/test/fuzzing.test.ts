@@ -1,8 +1,8 @@
 import { pbkdf2 } from 'node:crypto'
 import { promisify } from 'node:util'
 import { expect, test } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
-import { fuzz } from '../src/internal.ts'
+import { KvError } from '@base-kv/base'
+import { fuzz } from '../src/index.ts'
 
 const corpus = [Uint8Array.of(4, 1, 2, 3, 4), Uint8Array.of(0)]
 const shown = (promise: Promise<unknown>) =>

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { checkLinearizability, type GetOperation, type RegisterOperation, type RegisterValue } from '../src/internal.ts'
+import { checkLinearizability, type GetOperation, type RegisterOperation, type RegisterValue } from '../src/index.ts'
 import { seededRandom } from '../src/seeded-random.ts'
 
 type Draft = { -readonly [Name in keyof RegisterOperation]: RegisterOperation[Name] } & Record<string, unknown>

@@ -1,7 +1,7 @@
 import { setImmediate as turn } from 'node:timers/promises'
 import { expect, test } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
-import { type RegisterClient, seededRandom, startRegisterLoad } from '../src/internal.ts'
+import { KvError } from '@base-kv/base'
+import { type RegisterClient, seededRandom, startRegisterLoad } from '../src/index.ts'
 
 const LETTERS = 'bdfhjlnprtvx'
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { checkScript, parseScript, runScript, type ScriptCommand } from '@base-kv/test-kit/internal'
+import { checkScript, parseScript, runScript, type ScriptCommand } from '@base-kv/test-kit'
 
 const text = `# first
 add 1 2 name=x

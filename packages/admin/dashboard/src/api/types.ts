@@ -1,5 +1,5 @@
 /** Names for the parts of the balancer responses that the page shows. */
-import type { AdminResponses } from '@base-kv/http/internal'
+import type { AdminResponses } from '@base-kv/http'
 
 export type Balancer = AdminResponses['GET /store/balancers'][number]
 export type BalancerState = AdminResponses['GET /store/balancer'][string][string]

@@ -1,5 +1,5 @@
 /** The geometry of the heat map: a column for each interval, and a row for each key that started a span. */
-import type { HeatMap } from '@base-kv/history/internal'
+import type { HeatMap } from '@base-kv/history'
 
 const COLUMNS_MIN = 12
 /** For how many columns a new range may have no load report. */

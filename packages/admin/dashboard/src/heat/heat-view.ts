@@ -1,5 +1,5 @@
 /** Selects the part of a heat map to draw: a measure, a time window and a span of keys. */
-import type { HeatMap } from '@base-kv/history/internal'
+import type { HeatMap } from '@base-kv/history'
 import { keyBytes } from '../keys.ts'
 
 export interface HeatView {

@@ -1,5 +1,5 @@
 import { useContext, useEffect, useMemo, useRef, useState } from 'preact/hooks'
-import type { HeatMap } from '@base-kv/history/internal'
+import type { HeatMap } from '@base-kv/history'
 import { usePoll } from '../api/hooks.ts'
 import { storePath } from '../api/request.ts'
 import { useCluster } from '../cluster.ts'

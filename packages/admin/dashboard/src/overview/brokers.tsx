@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import type { AdminResponses } from '@base-kv/http/internal'
+import type { AdminResponses } from '@base-kv/http'
 import { usePoll } from '../api/hooks.ts'
 import { request } from '../api/request.ts'
 import { Badge, Panel } from '../components/basics.tsx'

@@ -1,4 +1,4 @@
-import type { ClusterHealth } from '@base-kv/health/internal'
+import type { ClusterHealth } from '@base-kv/health'
 import { Panel } from '../components/basics.tsx'
 import { bytes, duration } from '../format.ts'
 import { shortRangeId } from '../range-ids.ts'

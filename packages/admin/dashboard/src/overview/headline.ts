@@ -1,5 +1,5 @@
 /** Puts the selected service first in what the health panel says. */
-import type { ClusterHealth, HealthProblem } from '@base-kv/health/internal'
+import type { ClusterHealth, HealthProblem } from '@base-kv/health'
 import { number, plural } from '../format.ts'
 
 /** The problems of the service and of nodes, then those of other services; each part keeps its order. */

@@ -1,4 +1,4 @@
-import type { ClusterHealth, HealthProblem } from '@base-kv/health/internal'
+import type { ClusterHealth, HealthProblem } from '@base-kv/health'
 import type { ApiError } from '../api/request.ts'
 import { useCluster } from '../cluster.ts'
 import { Badge, Hint, symbols } from '../components/basics.tsx'

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks'
-import type { ClusterHealth } from '@base-kv/health/internal'
-import type { NodeResources } from '@base-kv/history/internal'
+import type { ClusterHealth } from '@base-kv/health'
+import type { NodeResources } from '@base-kv/history'
 import { usePoll } from '../api/hooks.ts'
 import { request, storePath } from '../api/request.ts'
 import { useCluster } from '../cluster.ts'

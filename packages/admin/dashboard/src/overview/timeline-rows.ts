@@ -1,4 +1,4 @@
-import type { ClusterEvent, PlacedNode } from '@base-kv/history/internal'
+import type { ClusterEvent, PlacedNode } from '@base-kv/history'
 
 /** Newest first. */
 export type Row = [ClusterEvent, ...ClusterEvent[]]

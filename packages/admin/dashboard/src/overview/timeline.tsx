@@ -1,4 +1,4 @@
-import type { ClusterEvent } from '@base-kv/history/internal'
+import type { ClusterEvent } from '@base-kv/history'
 import { usePoll } from '../api/hooks.ts'
 import { READ_TIMEOUT_MS, request, storePath } from '../api/request.ts'
 import type { DecisionHistory } from '../api/types.ts'

@@ -1,6 +1,6 @@
 import { useContext, useEffect, useRef, useState } from 'preact/hooks'
 import uPlot from 'uplot'
-import type { Traffic } from '@base-kv/history/internal'
+import type { Traffic } from '@base-kv/history'
 import { usePoll } from '../api/hooks.ts'
 import { storePath } from '../api/request.ts'
 import { useCluster } from '../cluster.ts'

@@ -1,4 +1,4 @@
-import type { PlacedNode, PlacedRange, ReplicaLag } from '@base-kv/history/internal'
+import type { PlacedNode, PlacedRange, ReplicaLag } from '@base-kv/history'
 import { useCluster } from '../cluster.ts'
 import { Badge, Key } from '../components/basics.tsx'
 import { bytes, compact, number } from '../format.ts'

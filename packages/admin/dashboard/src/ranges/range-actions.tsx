@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
-import type { PlacedRange } from '@base-kv/history/internal'
+import type { PlacedRange } from '@base-kv/history'
 import { request, storePath } from '../api/request.ts'
 import { useCluster } from '../cluster.ts'
 import { Key, Select } from '../components/basics.tsx'

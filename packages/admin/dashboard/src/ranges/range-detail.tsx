@@ -1,4 +1,4 @@
-import type { PlacedRange } from '@base-kv/history/internal'
+import type { PlacedRange } from '@base-kv/history'
 import { usePoll } from '../api/hooks.ts'
 import { storePath } from '../api/request.ts'
 import type { Explanation } from '../api/types.ts'

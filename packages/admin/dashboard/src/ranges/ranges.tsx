@@ -1,4 +1,4 @@
-import type { ReplicaLag } from '@base-kv/history/internal'
+import type { ReplicaLag } from '@base-kv/history'
 import { usePoll } from '../api/hooks.ts'
 import { storePath } from '../api/request.ts'
 import { useCluster } from '../cluster.ts'

@@ -1,4 +1,4 @@
-import type { PlacedRange, Placement } from '@base-kv/history/internal'
+import type { PlacedRange, Placement } from '@base-kv/history'
 import { rangeOfKey } from '../keys.ts'
 import { shortRangeId } from '../range-ids.ts'
 

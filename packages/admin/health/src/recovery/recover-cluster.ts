@@ -2,7 +2,7 @@
  * Recovers every range, of every service, that lost its quorum, and re-creates the lost keys of chosen services as empty.
  * Each service is handled on its own, so trouble in one does not hold up the others.
  */
-import { type Boundary, inParallel, isRetryableIfIdempotent, KvError, toKvError } from '@base-kv/base/internal'
+import { type Boundary, inParallel, isRetryableIfIdempotent, KvError, toKvError } from '@base-kv/base'
 import type { ClusterDescription, RecoveryClient } from '../description.ts'
 import type { ClusterMember, ClusterObservation, NodeLifecycle } from '../health-types.ts'
 import { observeCluster } from '../observe.ts'

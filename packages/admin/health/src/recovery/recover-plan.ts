@@ -1,6 +1,6 @@
 /** Decides what `recoverCluster` has to do in each service. Pure. */
-import { type Boundary, intersect, KvError } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import { type Boundary, intersect, KvError } from '@base-kv/base'
+import type { v1 } from '@base-kv/protocol'
 import type { ClusterObservation } from '../health-types.ts'
 import {
   allMembers,

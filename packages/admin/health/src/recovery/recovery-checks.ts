@@ -2,8 +2,8 @@
  * Safety checks to run before `KvClient.recover`. The operator must confirm the lost stores, because one that returns
  * without learning of the recovery can serve stale data.
  */
-import { KvError, shortRangeId } from '@base-kv/base/internal'
-import { findStore } from '@base-kv/landscape/internal'
+import { KvError, shortRangeId } from '@base-kv/base'
+import { findStore } from '@base-kv/landscape'
 import { clusterView, type RangeView, type ReplicaView, shortStore, type StoreRef } from '../cluster-view.ts'
 import type { RecoveryClient } from '../description.ts'
 

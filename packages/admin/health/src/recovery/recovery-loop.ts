@@ -3,7 +3,7 @@
  * off a range that needs recovery too, or absorb one. So recovery proceeds in rounds, and plans again after each.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { inParallel, type KvError, ProgressTimer, toKvError } from '@base-kv/base/internal'
+import { inParallel, type KvError, ProgressTimer, toKvError } from '@base-kv/base'
 import type { ClusterDescription, RecoverOptions, RecoveryClient } from '../description.ts'
 
 export const RECOVERY_CONCURRENCY = 16

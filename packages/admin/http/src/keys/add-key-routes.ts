@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer'
 import type { TSchema } from '@sinclair/typebox'
 import type { FastifyInstance, FastifyReply, FastifyRequest, FastifySchema } from 'fastify'
-import { type Clock, KvError, limits, refuseDuplicateFields, toKvError } from '@base-kv/base/internal'
+import { type Clock, KvError, limits, refuseDuplicateFields, toKvError } from '@base-kv/base'
 import type { AdminNode, KeyTraffic } from '../admin-node.ts'
 import type { Drain } from '../drain.ts'
 import { DEFAULT_STORE } from '../endpoint.ts'

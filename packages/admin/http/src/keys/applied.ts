@@ -1,6 +1,6 @@
 /** The field `applied` in the errors of key routes. */
 import type { FastifyRequest } from 'fastify'
-import { type Applied, errorCodes, type KvErrorCode } from '@base-kv/base/internal'
+import { type Applied, errorCodes, type KvErrorCode } from '@base-kv/base'
 
 /** These errors can refuse a repeat before its range has searched for the first request. */
 const EARLY_REFUSALS: readonly KvErrorCode[] = [

@@ -4,7 +4,7 @@
  */
 import type { ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 
 const WAITING_MAX = 128
 

@@ -1,6 +1,6 @@
 /** Bounds the request and response bodies that a node holds for HTTP clients, as its gRPC server does. */
 import type { ServerResponse } from 'node:http'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 
 const BYTES_MAX = 128 * 1024 * 1024
 /** Smaller bodies are bounded by the number of connections. */

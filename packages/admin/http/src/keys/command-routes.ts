@@ -1,7 +1,7 @@
 /** Transactions, increments and renewals, as JSON. */
 import { type Static, Type } from '@sinclair/typebox'
-import { allowsTxn } from '@base-kv/access/internal'
-import { limits } from '@base-kv/base/internal'
+import { allowsTxn } from '@base-kv/access'
+import { limits } from '@base-kv/base'
 import type { IncrementOp, SpanCheck, TxnCheck, TxnWrite } from '@base-kv/client/internal'
 import { DEFAULT_STORE } from '../endpoint.ts'
 import { flag, integer, listOf, named, orNull, record, requestBody } from '../schema.ts'

@@ -2,8 +2,8 @@
  * The IDs of a watch's events. A cursor grows with the number of ranges, and must come back in a header. So a long one is
  * replaced by `ref.REFERENCE` or `ref.REFERENCE.PREFIX`: a `CursorReference`, and bytes to put before its cursor.
  */
-import { type Clock, KvError, limits } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { type Clock, KvError, limits } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import { applyDelta, DeltaEncoder } from './byte-delta.ts'
 import { badRequest } from './parameters.ts'
 

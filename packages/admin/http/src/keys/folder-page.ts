@@ -1,5 +1,5 @@
 /** Reads one page of a listing that groups keys into folders. It seeks past each folder, whatever its size. */
-import { type Boundary, intersect, keyAfter, prefixEnd } from '@base-kv/base/internal'
+import { type Boundary, intersect, keyAfter, prefixEnd } from '@base-kv/base'
 import type { KeyValue, ScanRange } from '@base-kv/client/internal'
 import { PAGE_BYTES, type PageRequest } from './key-page.ts'
 

@@ -1,7 +1,7 @@
 /** Derives what identifies a write from its `Idempotency-Key` header. */
 import type { FastifyRequest } from 'fastify'
-import { deriveWriteId, type WriteId } from '@base-kv/rpc/internal'
-import { featureLevels } from '@base-kv/landscape/internal'
+import { deriveWriteId, type WriteId } from '@base-kv/rpc'
+import { featureLevels } from '@base-kv/landscape'
 import type { AdminNode } from '../admin-node.ts'
 import { callerOf, type RouteGuard } from '../route-guard.ts'
 import type { Parameters } from './parameters.ts'

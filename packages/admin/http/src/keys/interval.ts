@@ -1,4 +1,4 @@
-import { type Boundary, intersect, prefixEnd } from '@base-kv/base/internal'
+import { type Boundary, intersect, prefixEnd } from '@base-kv/base'
 import type { KeySpan } from '@base-kv/client/internal'
 
 /** The keys that a span selects. */

@@ -1,5 +1,5 @@
 /** Reads one page of a listing. It can take several reads of several ranges, which a snapshot makes one. */
-import { type Boundary, compareKeys, covers, keyAfter, KvError, lastKeyBefore, toKvError } from '@base-kv/base/internal'
+import { type Boundary, compareKeys, covers, keyAfter, KvError, lastKeyBefore, toKvError } from '@base-kv/base'
 import {
   checkScan,
   type Consistency,

@@ -1,8 +1,8 @@
 /** The declaration of a key route. add-key-routes.ts registers it with Fastify. */
 import type { Static, TSchema } from '@sinclair/typebox'
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import type { User } from '@base-kv/access/internal'
-import type { KvError } from '@base-kv/base/internal'
+import type { User } from '@base-kv/access'
+import type { KvError } from '@base-kv/base'
 import type { CurrentClient, KeyWriter } from '@base-kv/client/internal'
 import type { KeyTraffic } from '../admin-node.ts'
 import type { EventIdsDeps } from './event-ids.ts'

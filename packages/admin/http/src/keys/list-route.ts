@@ -1,5 +1,5 @@
 /** Lists the keys of a span, page by page. */
-import { compareKeys, keyAfter, limits } from '@base-kv/base/internal'
+import { compareKeys, keyAfter, limits } from '@base-kv/base'
 import { checkScan, type CurrentClient, showText, snapshotCalls } from '@base-kv/client/internal'
 import { DEFAULT_STORE } from '../endpoint.ts'
 import { flag, integer, listOf, named, orNull, record, text } from '../schema.ts'

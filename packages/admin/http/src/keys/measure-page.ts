@@ -1,5 +1,5 @@
 /** Measures the keys and folders of a page. A range keeps no totals by prefix, so this reads them, up to a bound. */
-import { type Boundary, intersect, keyAfter, prefixEnd } from '@base-kv/base/internal'
+import { type Boundary, intersect, keyAfter, prefixEnd } from '@base-kv/base'
 import { boundsOf, type FolderPage, type Scanner } from './folder-page.ts'
 
 /** A page that is measured has at most this many keys and folders. */

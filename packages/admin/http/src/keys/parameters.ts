@@ -1,5 +1,5 @@
 /** The key and the query parameters of a request. An unknown or repeated parameter is refused: it could be a condition. */
-import { KvError, nearest, parseDurationMs } from '@base-kv/base/internal'
+import { KvError, nearest, parseDurationMs } from '@base-kv/base'
 import { type Consistency, type KeySpan, parseBytes } from '@base-kv/client/internal'
 
 export const parametersAbout = {

@@ -1,5 +1,5 @@
 /** Tells callers which keys they may list. A listing of any others is refused. */
-import { readablePrefixes } from '@base-kv/access/internal'
+import { readablePrefixes } from '@base-kv/access'
 import { showText } from '@base-kv/client/internal'
 import { DEFAULT_STORE } from '../endpoint.ts'
 import { listOf, named, record } from '../schema.ts'

@@ -1,6 +1,6 @@
 /** Receives the body of a key request. Only bytes that have arrived count, so a declared length takes nothing from others. */
 import type { ServerResponse } from 'node:http'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { HttpError } from '../problem.ts'
 import type { ByteBudget } from './byte-budget.ts'
 

@@ -1,5 +1,5 @@
 /** Opens and closes snapshots. `GET /kv` and `GET /kv/KEY` read them. */
-import { limits } from '@base-kv/base/internal'
+import { limits } from '@base-kv/base'
 import { snapshotCalls } from '@base-kv/client/internal'
 import { DEFAULT_STORE } from '../endpoint.ts'
 import { named, record, text } from '../schema.ts'

@@ -1,6 +1,6 @@
 /** GET, PUT and DELETE of one key, with its revision as the entity tag. */
 import { Type } from '@sinclair/typebox'
-import { KvError, toKvError } from '@base-kv/base/internal'
+import { KvError, toKvError } from '@base-kv/base'
 import {
   type Consistency,
   type CurrentClient,

@@ -3,7 +3,7 @@
  * string of an unset shell variable, and takes the next option as the value of one that has none.
  */
 import type { Command, Option } from 'commander'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { isClientOption, parseDuration } from '../client-options.ts'
 import { placeholderOf } from '../command.ts'
 import { printWarning } from '../output/print-warning.ts'

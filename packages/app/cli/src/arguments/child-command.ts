@@ -1,6 +1,6 @@
 /** `lock` and `elect` must run the command as it was typed. Unless it follows `--`, Commander takes options out of it. */
 import type { Command } from 'commander'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { printWarning } from '../output/print-warning.ts'
 
 export const separatorHint = (name: string): string => `put -- before the command: \`base-kv ${name} NAME -- COMMAND\``

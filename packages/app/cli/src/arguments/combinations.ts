@@ -1,6 +1,6 @@
 /** Options that have no effect together with others. */
 import type { Command } from 'commander'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { pathOf } from '../help.ts'
 import { printWarning } from '../output/print-warning.ts'
 

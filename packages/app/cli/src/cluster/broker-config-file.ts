@@ -1,4 +1,4 @@
-import { environmentNames } from '@base-kv/config/internal'
+import { environmentNames } from '@base-kv/config'
 import { updateConfig } from './node-config-file.ts'
 import type { BrokerPorts } from './ports.ts'
 

@@ -1,6 +1,6 @@
 /** Starts and stops the MQTT brokers of a local cluster. Broker bN is added and removed with node nN, and uses every node. */
 import { rmSync } from 'node:fs'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { poll } from '../poll.ts'
 import { writeBrokerConfig } from './broker-config-file.ts'
 import { brokerProblem } from './broker-status.ts'

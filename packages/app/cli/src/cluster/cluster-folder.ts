@@ -14,7 +14,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
-import { KvError, shellWord } from '@base-kv/base/internal'
+import { KvError, shellWord } from '@base-kv/base'
 import { cloneRoot } from '../installation.ts'
 import { poll } from '../poll.ts'
 import { programName } from '../program-name.ts'

@@ -1,5 +1,5 @@
 /** The status of a local cluster, from its directory, its processes and the nodes that respond. */
-import { type ClusterHealth, type ClusterView, shortStore } from '@base-kv/health/internal'
+import { type ClusterHealth, type ClusterView, shortStore } from '@base-kv/health'
 import { table } from '../output/table.ts'
 import { nodeState, replicaColumns } from '../output/show-nodes.ts'
 import { showTime } from '../output/show-units.ts'

@@ -1,7 +1,7 @@
 /** Commands that control the nodes and brokers of a running local cluster. */
 import { existsSync, rmSync } from 'node:fs'
-import { KvError, shortRangeId } from '@base-kv/base/internal'
-import { loadLevelDb } from '@base-kv/storage/internal'
+import { KvError, shortRangeId } from '@base-kv/base'
+import { loadLevelDb } from '@base-kv/storage'
 import { servicesOf, viewOf } from '../cluster-health.ts'
 import { poll } from '../poll.ts'
 import { programName } from '../program-name.ts'

@@ -1,5 +1,5 @@
 /** Defers termination signals, so that a command can stop the processes that it started before it exits. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 
 export interface Interruption {
   /** The exit code for the first signal: 130, 143 or 129. */

@@ -1,4 +1,4 @@
-import { type HealthProblem, type NextStep, NODE_DOWN_HINT, type NodeHealth } from '@base-kv/health/internal'
+import { type HealthProblem, type NextStep, NODE_DOWN_HINT, type NodeHealth } from '@base-kv/health'
 import { clusterFolder, type ClusterNode, readCluster } from './cluster-folder.ts'
 import { isAlive, isPaused } from './process-identity.ts'
 

@@ -1,7 +1,7 @@
 import { createReadStream, existsSync, statSync } from 'node:fs'
 import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { escapeOutput } from '../output/escape.ts'
 import { clusterCommand, logPath, needCluster } from './cluster-folder.ts'
 import { namedNode } from './named-node.ts'

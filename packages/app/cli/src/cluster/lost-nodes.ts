@@ -1,7 +1,7 @@
 /** The nodes of a local cluster that `cluster recover` has declared lost. Together they could serve their old data. */
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { clusterCommand, type ClusterNode, dataPath } from './cluster-folder.ts'
 import { isAlive, isPaused } from './process-identity.ts'
 
@@ -20,7 +20,7 @@ export async function lostNodes(folder: string, nodes: readonly ClusterNode[]): 
   const overrides = (await Promise.all(reads)).flat()
   // Most local clusters have no overrides, and loading the daemon's modules would delay their start.
   if (down.length === 0 || overrides.length === 0) return []
-  const { withLostStores } = await import('@base-kv/daemon/internal')
+  const { withLostStores } = await import('@base-kv/daemon')
   const lost = await withLostStores(down.map(dataOf), overrides)
   return down.flatMap((node) =>
     lost.has(dataOf(node)) ? { ...node, isNeeded: lost.get(dataOf(node)) === 'some' } : [],

@@ -1,5 +1,5 @@
 /** Resolves a name in a local cluster: n1, n2, …, b1, b2, … or `leader`. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { poll } from '../poll.ts'
 import {
   type ClusterFile,

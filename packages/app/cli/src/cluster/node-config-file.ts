@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { environmentNames, schema } from '@base-kv/config/internal'
+import { environmentNames, schema } from '@base-kv/config'
 import { type Document, parseDocument } from 'yaml'
 import { configPath, nodeFolder } from './cluster-folder.ts'
 import { LOOPBACK, type NodePorts } from './ports.ts'

@@ -3,7 +3,7 @@
  * the command that killed it does.
  */
 import { closeSync, fstatSync, openSync, readFileSync, readSync, rmSync, writeFileSync } from 'node:fs'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { clusterCommand, exitPath, logPath } from './cluster-folder.ts'
 import type { SpawnedNode } from './spawn-node.ts'
 

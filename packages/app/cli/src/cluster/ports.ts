@@ -1,5 +1,5 @@
 import { createServer, type Server } from 'node:net'
-import { ADMIN_PORT_OFFSET, KvError } from '@base-kv/base/internal'
+import { ADMIN_PORT_OFFSET, KvError } from '@base-kv/base'
 
 export const LOOPBACK = '127.0.0.1'
 

@@ -1,8 +1,8 @@
 /** Splits the key space of a new cluster into equal ranges, and spreads their leaders over the nodes. */
-import { inParallel, KvError, toKvError } from '@base-kv/base/internal'
-import type { ClusterView } from '@base-kv/health/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { openChannel, type RpcChannel } from '@base-kv/rpc/internal'
+import { inParallel, KvError, toKvError } from '@base-kv/base'
+import type { ClusterView } from '@base-kv/health'
+import { v1 } from '@base-kv/protocol'
+import { openChannel, type RpcChannel } from '@base-kv/rpc'
 import { poll } from '../poll.ts'
 import { StallTimer, STALL_TIMEOUT_MS } from './stall-timer.ts'
 import { fetchView } from './readiness.ts'

@@ -1,5 +1,5 @@
 /** Describes changes of leader, outages and rejected writes for the foreground of `cluster up`. The nodes judge them; a failed poll is no event. */
-import { shortRangeId } from '@base-kv/base/internal'
+import { shortRangeId } from '@base-kv/base'
 import { callAdmin, type Read } from '../call-admin.ts'
 
 const TIMEOUT = '2s'

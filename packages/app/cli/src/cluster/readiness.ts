@@ -2,9 +2,9 @@
  * A cluster is ready when every node responds, every range has a leader and all its voters, and every node knows the
  * leaders, so that any node gives a complete view.
  */
-import { KvError, toKvError } from '@base-kv/base/internal'
+import { KvError, toKvError } from '@base-kv/base'
 import { type ClusterDescription, openClient } from '@base-kv/client/internal'
-import { type ClusterView, clusterView } from '@base-kv/health/internal'
+import { type ClusterView, clusterView } from '@base-kv/health'
 import { callAdmin } from '../call-admin.ts'
 import { clusterHealth } from '../cluster-health.ts'
 import { poll } from '../poll.ts'

@@ -6,7 +6,7 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { isRetryable, KvError, ProgressTimer, toKvError } from '@base-kv/base/internal'
+import { isRetryable, KvError, ProgressTimer, toKvError } from '@base-kv/base'
 import { type ClusterDescription, openClient, type KvClient, type WorkListener } from '@base-kv/client/internal'
 import {
   allMembers,
@@ -16,10 +16,10 @@ import {
   planRemoval,
   type ReplicaMove,
   surveyServices,
-} from '@base-kv/health/internal'
-import { dataWork } from '@base-kv/landscape/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { openChannel } from '@base-kv/rpc/internal'
+} from '@base-kv/health'
+import { dataWork } from '@base-kv/landscape'
+import { v1 } from '@base-kv/protocol'
+import { openChannel } from '@base-kv/rpc'
 import { callAdmin } from '../call-admin.ts'
 import { warnOfTooFewNodes } from '../commands/accept-size.ts'
 import { clientCredentials } from '../security/client-credentials.ts'

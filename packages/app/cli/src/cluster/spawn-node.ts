@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, existsSync, openSync, renameSync, rmSync, statSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { nodeProcess } from '../startup/node-process.ts'
 import { environmentForBrokers } from './broker-config-file.ts'
 import { configPath, exitPath, isBrokerName, logPath } from './cluster-folder.ts'

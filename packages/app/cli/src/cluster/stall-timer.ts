@@ -2,7 +2,7 @@
  * The timeout of the commands that wait for local processes. Long waits print their progress. Time during which this process
  * was suspended (Ctrl-Z, system sleep) does not count, since it saw no progress then.
  */
-import { ProgressTimer } from '@base-kv/base/internal'
+import { ProgressTimer } from '@base-kv/base'
 
 export const STALL_TIMEOUT_MS = 30_000
 /** Delay before the first progress message, and between messages. */

@@ -1,8 +1,8 @@
 /** `node start --processes`: runs the nodes of one machine as child processes, restarts them when they end, and stops them. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { errorCodes, KvError, type Log } from '@base-kv/base/internal'
-import { checkNode, type NodeConfig, refuseUnfinishedRestore } from '@base-kv/daemon/internal'
-import { listenError } from '@base-kv/rpc/internal'
+import { errorCodes, KvError, type Log } from '@base-kv/base'
+import { checkNode, type NodeConfig, refuseUnfinishedRestore } from '@base-kv/daemon'
+import { listenError } from '@base-kv/rpc'
 import { nodeProcess } from '../startup/node-process.ts'
 import { interruption } from './interruption.ts'
 import { showExit } from './node-exit.ts'

@@ -1,5 +1,5 @@
 /** Where the defaults of a local cluster differ from those of a production node. */
-import { environmentName, loadSettings, schema } from '@base-kv/config/internal'
+import { environmentName, loadSettings, schema } from '@base-kv/config'
 
 const FREE_PERCENT_KEY = 'storage.diskFreePercentMin'
 

@@ -1,5 +1,5 @@
 /** `cluster up` does not reshape a running cluster, so it refuses flags that ask for a different one. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { clusterCommand, type ClusterFile } from './cluster-folder.ts'
 import { portOf, portsOfBroker } from './ports.ts'
 import { isPreSplit } from './pre-split.ts'

@@ -1,8 +1,8 @@
 /** `cluster up`: starts the processes and waits until they are ready; then detaches or supervises them. */
 import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { KvError } from '@base-kv/base/internal'
-import { loadLevelDb } from '@base-kv/storage/internal'
+import { KvError } from '@base-kv/base'
+import { loadLevelDb } from '@base-kv/storage'
 import { asTyped, programName } from '../program-name.ts'
 import { spawnBrokers, stopBrokersAndNodes, untilBrokersReady } from './brokers.ts'
 import {

@@ -1,8 +1,8 @@
 /** cluster accept-size, and the warning of the commands that leave a cluster with fewer voters or machines. */
-import { KvError, toKvError } from '@base-kv/base/internal'
-import { isRemoved, shortageHint } from '@base-kv/health/internal'
-import type { AdminResponses } from '@base-kv/http/internal'
-import { supportedLevelOf } from '@base-kv/landscape/internal'
+import { KvError, toKvError } from '@base-kv/base'
+import { isRemoved, shortageHint } from '@base-kv/health'
+import type { AdminResponses } from '@base-kv/http'
+import { supportedLevelOf } from '@base-kv/landscape'
 import { callAdmin } from '../call-admin.ts'
 import { chooseCoordinator, healthAt, withRepeatHint } from '../choose-coordinator.ts'
 import { type ClientFlags, describeRanges } from '../client-options.ts'

@@ -1,7 +1,7 @@
 /** Standard input and output as the source and the destination of a backup stream. */
 import { addAbortListener } from 'node:events'
 import { addAbortSignal } from 'node:stream'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 
 /** The nodes abort a backup after a minute without progress anyway. */
 const STALLED_MS = 60_000

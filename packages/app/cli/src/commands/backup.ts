@@ -9,10 +9,10 @@ import {
   streamWriter,
   verifyBackup,
   writeBackup,
-} from '@base-kv/backup/internal'
-import { KvError, showBytes, type RangeId, shortRangeId } from '@base-kv/base/internal'
+} from '@base-kv/backup'
+import { KvError, showBytes, type RangeId, shortRangeId } from '@base-kv/base'
 import { checkScan } from '@base-kv/client/internal'
-import { openChannel, tokenOptions } from '@base-kv/rpc/internal'
+import { openChannel, tokenOptions } from '@base-kv/rpc'
 import { type ClientFlags, clientOptions, parseDuration } from '../client-options.ts'
 import { whole } from '../command.ts'
 import { escapeOutput } from '../output/escape.ts'
@@ -84,7 +84,7 @@ export async function verify(directory: string, flags: ClientFlags): Promise<voi
 export async function restore(directory: string, flags: RestoreFlags): Promise<void> {
   const format = parseFormat(flags.output)
   const atMs = restoreTimeMs(flags)
-  const { loadMachineConfig, readNodeList, restoreMachine } = await import('@base-kv/daemon/internal')
+  const { loadMachineConfig, readNodeList, restoreMachine } = await import('@base-kv/daemon')
   const local = loadMachineConfig({
     ...(flags.config === undefined ? {} : { file: flags.config }),
     env: process.env,
@@ -130,7 +130,7 @@ function restoreTimeMs({ nodes, id }: RestoreFlags): number | undefined {
 
 export async function exportKeys(directory: string, flags: SpanFlags): Promise<void> {
   const { span } = checkScan(spanOf(flags))
-  const { exportBackup } = await import('@base-kv/daemon/internal')
+  const { exportBackup } = await import('@base-kv/daemon')
   let count = 0
   endWhenReaderLeaves()
   const manifest = await interruptibly((signal) =>

@@ -1,6 +1,6 @@
 /** balancer why and what-if. */
-import { KvError, toKvError } from '@base-kv/base/internal'
-import type { AdminResponses } from '@base-kv/http/internal'
+import { KvError, toKvError } from '@base-kv/base'
+import type { AdminResponses } from '@base-kv/http'
 import { callAdmin, withAdmin } from '../call-admin.ts'
 import type { ClientFlags } from '../client-options.ts'
 import { whole } from '../command.ts'

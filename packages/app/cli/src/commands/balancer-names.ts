@@ -1,6 +1,6 @@
 /** Shows the balancers' commands and reasons with node names and short range IDs. */
-import { parseStoreId, rangeNamer } from '@base-kv/base/internal'
-import { shortStore } from '@base-kv/health/internal'
+import { parseStoreId, rangeNamer } from '@base-kv/base'
+import { shortStore } from '@base-kv/health'
 import type { Read } from '../call-admin.ts'
 import type { ClientFlags } from '../client-options.ts'
 import type { Format } from '../output/print.ts'

@@ -1,5 +1,5 @@
 /** balancer pins, pin and unpin. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { callAdmin } from '../call-admin.ts'
 import type { ClientFlags } from '../client-options.ts'
 import { isTable, parseFormat, print } from '../output/print.ts'

@@ -1,5 +1,5 @@
 /** Shows balancer rules so that a rule that does not apply never looks effective. */
-import { coerceQuantity, isDurationName } from '@base-kv/base/internal'
+import { coerceQuantity, isDurationName } from '@base-kv/base'
 import type { Read } from '../call-admin.ts'
 import { type Format, isTable } from '../output/print.ts'
 import type { RuleValue } from '../parse-rules.ts'

@@ -1,6 +1,6 @@
 /** sub, inbox, retain: what brokers of MQTT keep in the cluster. */
 import { deserialize } from 'node:v8'
-import { KvError, shellWord, toKvError } from '@base-kv/base/internal'
+import { KvError, shellWord, toKvError } from '@base-kv/base'
 import {
   allPages,
   type BrokerState,
@@ -9,8 +9,8 @@ import {
   openBrokerState,
   routesOfSession,
   subscribedFilter,
-} from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
+} from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
 import { showText } from '@base-kv/client/internal'
 import { type ClientFlags, clientOptions } from '../client-options.ts'
 import { escapeControls } from '../output/escape.ts'
@@ -71,7 +71,7 @@ async function passOnJobs(
   state: BrokerState,
   flags: BrokerFlags,
 ): Promise<boolean> {
-  const { passOnSessionJobs } = await import('@base-kv/mqtt-broker/internal')
+  const { passOnSessionJobs } = await import('@base-kv/mqtt-broker')
   const lost = await passOnSessionJobs(client, found, state, { ...(await clientOptions(flags)), tenant: flags.tenant })
   if (lost) printWarning(`${lost} of its jobs were dropped, because the queues of the other members are full`)
   return lost !== null

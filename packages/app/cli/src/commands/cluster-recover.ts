@@ -1,7 +1,7 @@
 /** cluster recover: restores the quorum of every range that lost it, and re-creates or retires what no replica survives of. */
-import { KvError, shortRangeId } from '@base-kv/base/internal'
-import type { RecoveryReport } from '@base-kv/health/internal'
-import { dataWork } from '@base-kv/landscape/internal'
+import { KvError, shortRangeId } from '@base-kv/base'
+import type { RecoveryReport } from '@base-kv/health'
+import { dataWork } from '@base-kv/landscape'
 import { callAdmin } from '../call-admin.ts'
 import { chooseCoordinator, withRepeatHint } from '../choose-coordinator.ts'
 import { type ClientFlags, describeRanges } from '../client-options.ts'

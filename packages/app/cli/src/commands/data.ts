@@ -1,7 +1,7 @@
 /** put, get, del, cas, increment, renew. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { buffer } from 'node:stream/consumers'
-import { KvError, toKvError } from '@base-kv/base/internal'
+import { KvError, toKvError } from '@base-kv/base'
 import { type Consistency, type CurrentClient, type KeyAt, type KvClient, showText } from '@base-kv/client/internal'
 import { type ClientFlags, withClient } from '../client-options.ts'
 import { whole } from '../command.ts'

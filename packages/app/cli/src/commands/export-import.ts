@@ -1,6 +1,6 @@
 /** `export` and `import`: keys are streamed in both directions. The formats that `import` reads are in ../import/. */
 import { randomBytes } from 'node:crypto'
-import { KvError, limits, toKvError } from '@base-kv/base/internal'
+import { KvError, limits, toKvError } from '@base-kv/base'
 import { type Entry, type KeyValue, type KvClient, type ScanRange } from '@base-kv/client/internal'
 import type { ClientFlags } from '../client-options.ts'
 import { openInput } from '../import/input.ts'

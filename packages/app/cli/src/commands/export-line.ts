@@ -1,5 +1,5 @@
 /** The lines that `export`, `backup export` and `node salvage` write, and that `import` reads. */
-import { limits } from '@base-kv/base/internal'
+import { limits } from '@base-kv/base'
 import { showText } from '@base-kv/client/internal'
 import { jsonLine } from './key-flags.ts'
 

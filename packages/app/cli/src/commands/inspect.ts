@@ -1,5 +1,5 @@
 /** status, members, landscape and range list. */
-import { forService, KvError, showBytes } from '@base-kv/base/internal'
+import { forService, KvError, showBytes } from '@base-kv/base'
 import {
   assessHealth,
   type ClusterHealth,
@@ -8,8 +8,8 @@ import {
   observeCluster,
   type RangeView,
   shortStore,
-} from '@base-kv/health/internal'
-import { formatVersion, versionNumber } from '@base-kv/landscape/internal'
+} from '@base-kv/health'
+import { formatVersion, versionNumber } from '@base-kv/landscape'
 import { askEndpoint, bestConnectedFirst } from '../ask-endpoint.ts'
 import { callAdmin } from '../call-admin.ts'
 import { type ClientFlags, withClient } from '../client-options.ts'
@@ -228,7 +228,7 @@ export function rangeJson(range: RangeView): unknown {
 
 /** All stores, sorted by node, as one endpoint sees them: the first that answers. */
 export async function fetchStores(flags: ClientFlags) {
-  const { v1 } = await import('@base-kv/protocol/internal')
+  const { v1 } = await import('@base-kv/protocol')
   const request = v1.LandscapeRequest.encode({}).finish()
   const reply = v1.LandscapeReply.decode(await askEndpoint(flags, { path: '/basekv.v1.Cluster/Landscape', request }))
   const stores = (reply.stores ?? []).map(({ descriptor, live, ranges, leads }) => ({
@@ -288,7 +288,7 @@ export async function landscape(flags: ClientFlags, service?: string): Promise<v
 /** Prints the members as the best-connected endpoint sees them. */
 export async function members(flags: ClientFlags): Promise<void> {
   const format = parseFormat(flags.output)
-  const { v1 } = await import('@base-kv/protocol/internal')
+  const { v1 } = await import('@base-kv/protocol')
   const reply = v1.MembersReply.decode(
     await askEndpoint(await bestConnectedFirst(flags), {
       path: '/basekv.v1.Cluster/Members',

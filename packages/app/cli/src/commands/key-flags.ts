@@ -1,5 +1,5 @@
 /** Flags and output that the data commands share. */
-import { compareKeys, KvError, limits, parseDurationMs, refuseDuplicateFields, toKvError } from '@base-kv/base/internal'
+import { compareKeys, KvError, limits, parseDurationMs, refuseDuplicateFields, toKvError } from '@base-kv/base'
 import { checkScan, type KeyMetadata, type KeySpan, parseBytes, showText } from '@base-kv/client/internal'
 import { escapeOutput } from '../output/escape.ts'
 import { printWarning } from '../output/print-warning.ts'

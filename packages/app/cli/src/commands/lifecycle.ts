@@ -1,8 +1,8 @@
 /** node drain, undrain, decommission and can-stop. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { errorCodes, isRetryableIfIdempotent, KvError, ProgressTimer, toKvError } from '@base-kv/base/internal'
-import { clusterView, type NodeLifecycle } from '@base-kv/health/internal'
-import { type DataWork, dataWork } from '@base-kv/landscape/internal'
+import { errorCodes, isRetryableIfIdempotent, KvError, ProgressTimer, toKvError } from '@base-kv/base'
+import { clusterView, type NodeLifecycle } from '@base-kv/health'
+import { type DataWork, dataWork } from '@base-kv/landscape'
 import { callAdmin } from '../call-admin.ts'
 import { chooseCoordinator, healthAt, withRepeatHint } from '../choose-coordinator.ts'
 import { type ClientFlags, describeRanges, parseDuration } from '../client-options.ts'

@@ -1,7 +1,7 @@
 /** `lock NAME -- COMMAND` and `elect NAME`. */
 import { once } from 'node:events'
 import { hostname } from 'node:os'
-import { KvError, parseDurationMs, toKvError } from '@base-kv/base/internal'
+import { KvError, parseDurationMs, toKvError } from '@base-kv/base'
 import { type Bytes, type Leader, type Lock, showText, type WatchStatus } from '@base-kv/client/internal'
 import { type ClientFlags, parseDuration } from '../client-options.ts'
 import { runHolding, say } from '../lock/run-holding.ts'

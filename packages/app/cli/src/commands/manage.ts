@@ -1,5 +1,5 @@
 /** range transfer, replicas, split, merge. */
-import { compareKeys, KvError, receivedReason, showBytes, toKvError } from '@base-kv/base/internal'
+import { compareKeys, KvError, receivedReason, showBytes, toKvError } from '@base-kv/base'
 import {
   chosenPair,
   chosenRange,
@@ -8,9 +8,9 @@ import {
   type RangeSelector,
   type WorkListener,
 } from '@base-kv/client/internal'
-import { type ClusterView, clusterView } from '@base-kv/health/internal'
-import { versionNumber } from '@base-kv/landscape/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import { type ClusterView, clusterView } from '@base-kv/health'
+import { versionNumber } from '@base-kv/landscape'
+import type { v1 } from '@base-kv/protocol'
 import { callAdmin } from '../call-admin.ts'
 import { type ClientFlags, parseDuration, withClient } from '../client-options.ts'
 import { names } from '../endpoints.ts'

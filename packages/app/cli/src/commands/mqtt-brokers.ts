@@ -1,5 +1,5 @@
 /** mqtt list and mqtt forget. */
-import { toKvError } from '@base-kv/base/internal'
+import { toKvError } from '@base-kv/base'
 import { callAdmin } from '../call-admin.ts'
 import { type ClientFlags, withClient } from '../client-options.ts'
 import { bestInformedFirst, type BrokerList, listBrokers, withTenants } from '../mqtt-overview.ts'

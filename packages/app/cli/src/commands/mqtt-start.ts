@@ -1,4 +1,4 @@
-import { loadBrokerConfig, runBroker } from '@base-kv/mqtt-broker/internal'
+import { loadBrokerConfig, runBroker } from '@base-kv/mqtt-broker'
 import { joinLocalCluster } from '../cluster/local-process.ts'
 import { parseEndpoints } from '../endpoints.ts'
 import { printWarning } from '../output/print-warning.ts'

@@ -1,7 +1,7 @@
 /** `mqtt add-user`, `mqtt remove-user` and `mqtt hash-password`. */
 import { chown, readFile, realpath, stat } from 'node:fs/promises'
-import { KvError } from '@base-kv/base/internal'
-import { hashPassword, usersWarnings, withoutUser, withUser } from '@base-kv/mqtt-broker/internal'
+import { KvError } from '@base-kv/base'
+import { hashPassword, usersWarnings, withoutUser, withUser } from '@base-kv/mqtt-broker'
 import { escapeControls } from '../output/escape.ts'
 import { printWarning } from '../output/print-warning.ts'
 import { readPassword } from '../security/read-password.ts'

@@ -1,4 +1,4 @@
-import { installPatchedLevelDb } from '@base-kv/storage/internal'
+import { installPatchedLevelDb } from '@base-kv/storage'
 
 /**
  * `node build-leveldb`: puts the patched LevelDB into this installation before a node needs it.

@@ -1,6 +1,6 @@
 /** `node salvage`: the intact keys of a quarantined database, in the format that `import` reads. */
 import { showText } from '@base-kv/client/internal'
-import { salvageKeys } from '@base-kv/daemon/internal'
+import { salvageKeys } from '@base-kv/daemon'
 import { escapeOutput } from '../output/escape.ts'
 import { exportLine, UNKNOWN_LEASE_MS } from './export-line.ts'
 import { writeOut } from './key-flags.ts'

@@ -1,6 +1,6 @@
 /** range recover: shows what may be lost, and requires the operator to name the stores that must never rejoin. */
 import { createInterface } from 'node:readline/promises'
-import { forService, KvError, shortRangeId } from '@base-kv/base/internal'
+import { forService, KvError, shortRangeId } from '@base-kv/base'
 import { chosenRange, type KvClient } from '@base-kv/client/internal'
 import {
   clusterView,
@@ -15,8 +15,8 @@ import {
   shortStore,
   soundReplicas,
   type StoreRef,
-} from '@base-kv/health/internal'
-import { findStore } from '@base-kv/landscape/internal'
+} from '@base-kv/health'
+import { findStore } from '@base-kv/landscape'
 import { type ClientFlags, givenTimeout, withClient } from '../client-options.ts'
 import { names } from '../endpoints.ts'
 import { parseFormat, print } from '../output/print.ts'

@@ -1,4 +1,4 @@
-import { KvError, parseNumber } from '@base-kv/base/internal'
+import { KvError, parseNumber } from '@base-kv/base'
 import { type KeyValue, type ScanRange, showText } from '@base-kv/client/internal'
 import { jsonText, parseFormat, print, rawOutput, screenFor, yamlText } from '../output/print.ts'
 import { endWhenReaderLeaves } from '../output/standard-output.ts'

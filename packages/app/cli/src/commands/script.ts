@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { constants } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { cloneRoot } from '../installation.ts'
 
 /** Node's arguments for a tool. An installed package contains only the chaos runner. */

@@ -1,4 +1,4 @@
-import { coerceQuantity, KvError } from '@base-kv/base/internal'
+import { coerceQuantity, KvError } from '@base-kv/base'
 import { type AnyTransaction, showText } from '@base-kv/client/internal'
 import type { ClientFlags } from '../client-options.ts'
 import { parseFormat, print } from '../output/print.ts'

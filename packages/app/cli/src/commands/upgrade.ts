@@ -1,6 +1,6 @@
 /** `base-kv cluster upgrade`: starts the upgrade and reports its progress. The nodes do the work. */
-import { KvError, toKvError } from '@base-kv/base/internal'
-import type { UpgradeStatus } from '@base-kv/landscape/internal'
+import { KvError, toKvError } from '@base-kv/base'
+import type { UpgradeStatus } from '@base-kv/landscape'
 import { callAdmin } from '../call-admin.ts'
 import { type ClientFlags, clientOptions, parseDuration } from '../client-options.ts'
 import { escapeControls } from '../output/escape.ts'

@@ -1,5 +1,5 @@
-import { toKvError } from '@base-kv/base/internal'
-import { clusterView, type NodeView } from '@base-kv/health/internal'
+import { toKvError } from '@base-kv/base'
+import { clusterView, type NodeView } from '@base-kv/health'
 import { type ClientFlags, givenEndpoints, withClient } from '../client-options.ts'
 import { explainUnreachable } from '../output/explain-unreachable.ts'
 import { ownVersion } from '../output/own-version.ts'

@@ -1,4 +1,4 @@
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { type WatchBoundary, type WatchEvent, type WatchStatus, showText } from '@base-kv/client/internal'
 import type { ClientFlags } from '../client-options.ts'
 import { whole } from '../command.ts'

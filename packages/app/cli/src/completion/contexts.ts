@@ -1,6 +1,6 @@
 /** What can be completed after each command, read from the commander program. */
 import { Command, type Option } from 'commander'
-import { hostedStores } from '@base-kv/config/internal'
+import { hostedStores } from '@base-kv/config'
 import { addClientOptions } from '../client-options.ts'
 import { placeholderOf } from '../command.ts'
 import { keyPatterns } from '../load/key-patterns.ts'

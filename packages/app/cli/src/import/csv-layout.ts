@@ -1,5 +1,5 @@
 /** Finds the delimiter, the header and the columns of a CSV file from its first rows. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { csvRows, type Dialect, DialectError, isFilled, type Row } from './csv-rows.ts'
 import { type Input, invalid, quoted, type ReadFlags, type Warn } from './record.ts'
 

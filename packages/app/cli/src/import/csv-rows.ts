@@ -1,5 +1,5 @@
 import { parse } from 'csv-parse'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { countLineBreaks, type Input, RECORD_CHARS_MAX } from './record.ts'
 
 const CELLS_MAX = 100_000

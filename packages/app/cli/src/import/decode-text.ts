@@ -1,4 +1,4 @@
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { invalid, quoted } from './record.ts'
 
 const HEAD_BYTES = 4

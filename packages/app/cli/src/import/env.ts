@@ -2,7 +2,7 @@
  * A .env file. Libraries such as dotenv skip or cut what they do not understand and report no errors, so none is used.
  * Messages never quote a value, which may be a secret.
  */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { refuseJoinMarks } from './joined-files.ts'
 import { countLineBreaks, type Input, invalid, type Reader, textBytes } from './record.ts'
 

@@ -1,4 +1,4 @@
-import { type KvError, limits, refuseDuplicateFields } from '@base-kv/base/internal'
+import { type KvError, limits, refuseDuplicateFields } from '@base-kv/base'
 import { atPlace, type Input, invalid, quoted, RECORD_CHARS_MAX } from './record.ts'
 
 /** Most of the input is inside strings, where a pattern advances much faster than a loop. */

@@ -1,5 +1,5 @@
 /** The output of `etcdctl get -w json` and of `consul kv export`. */
-import { KvError, toKvError } from '@base-kv/base/internal'
+import { KvError, toKvError } from '@base-kv/base'
 import { parseTtl } from '../commands/key-flags.ts'
 import { JsonCursor } from './json-cursor.ts'
 import { decodeBase64, type ImportRecord, invalid, quoted, type Reader, textBytes } from './record.ts'

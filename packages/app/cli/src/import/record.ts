@@ -1,5 +1,5 @@
 /** What the readers of all import formats share. */
-import { coerceQuantity, KvError, limits, toKvError } from '@base-kv/base/internal'
+import { coerceQuantity, KvError, limits, toKvError } from '@base-kv/base'
 import type { LiteralFlag } from '../commands/key-flags.ts'
 
 /** A JSON escape takes six characters per byte. */

@@ -1,5 +1,5 @@
 /** Chooses the reader for the input of `import`, and applies the checks that all formats share. */
-import { KvError, limits } from '@base-kv/base/internal'
+import { KvError, limits } from '@base-kv/base'
 import { readCsv } from './csv.ts'
 import { readEnv } from './env.ts'
 import { readJsonLines } from './json-lines.ts'

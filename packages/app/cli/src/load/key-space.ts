@@ -2,7 +2,7 @@
  * Where the key-value workload writes. Its keys are nine digits after the prefix. In a pre-split cluster, each unused
  * range gets a copy of the prefix after its start key, and those start keys are recorded under the prefix itself.
  */
-import { compareKeys, inParallel, KvError, prefixEnd } from '@base-kv/base/internal'
+import { compareKeys, inParallel, KvError, prefixEnd } from '@base-kv/base'
 import type { KvClient } from '@base-kv/client/internal'
 
 /** Marks a prefix as belonging to this command. It sorts before the other keys. */

@@ -1,5 +1,5 @@
 /** The options that the key-value and MQTT workloads share. */
-import { formatSize, KvError, parseSizeBytes } from '@base-kv/base/internal'
+import { formatSize, KvError, parseSizeBytes } from '@base-kv/base'
 import { type ClientFlags, parseDuration } from '../client-options.ts'
 import { whole } from '../command.ts'
 import { printWarning } from '../output/print-warning.ts'

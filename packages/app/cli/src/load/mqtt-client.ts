@@ -1,6 +1,6 @@
 /** An MQTT client that stays connected: when a connection fails, it moves to the next broker and retries its requests. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { isRetryable, KvError, toKvError, withResolvers } from '@base-kv/base/internal'
+import { isRetryable, KvError, toKvError, withResolvers } from '@base-kv/base'
 import type { IPublishPacket, ISubscribePacket, Packet } from 'mqtt-packet'
 import { type Identity, MqttConnection } from './mqtt-connection.ts'
 import type { BrokerAddress, MqttSettings } from './mqtt-settings.ts'

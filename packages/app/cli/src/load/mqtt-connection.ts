@@ -1,7 +1,7 @@
 /** One MQTT 3.1.1 connection, with as much of the protocol as the workload needs: QoS 1 and SUBSCRIBE. */
 import { connect, isIP, type Socket } from 'node:net'
 import { connect as connectTls, TLSSocket } from 'node:tls'
-import { KvError, withResolvers } from '@base-kv/base/internal'
+import { KvError, withResolvers } from '@base-kv/base'
 import * as mqtt from 'mqtt-packet'
 import type { BrokerAddress, MqttSettings } from './mqtt-settings.ts'
 

@@ -1,5 +1,5 @@
 /** load --mqtt: generates MQTT traffic, and shows how the balancers split the three MQTT services. */
-import { KvError, toKvError } from '@base-kv/base/internal'
+import { KvError, toKvError } from '@base-kv/base'
 import { whole } from '../command.ts'
 import { isTable, parseFormat, print } from '../output/print.ts'
 import { DEFAULT_PREFIX, type LoadFlags, parseLoadFlags, parseShare } from './load-flags.ts'

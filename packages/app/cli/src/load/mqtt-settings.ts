@@ -1,8 +1,8 @@
 /** The brokers and credentials of `load --mqtt`, from flags or else from the environment. */
 import { readFile } from 'node:fs/promises'
 import { createSecureContext, type SecureContext } from 'node:tls'
-import { KvError } from '@base-kv/base/internal'
-import { trustStoreOf } from '@base-kv/rpc/internal'
+import { KvError } from '@base-kv/base'
+import { trustStoreOf } from '@base-kv/rpc'
 import { type ClientFlags, parseDuration } from '../client-options.ts'
 import { passphraseFileOf } from '../security/client-credentials.ts'
 import { passwordOf } from '../security/read-password.ts'

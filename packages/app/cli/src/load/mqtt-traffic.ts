@@ -3,7 +3,7 @@
  * index, so a skewed pattern has the same shape in the routes, the queues and the retained messages.
  */
 import { randomBytes } from 'node:crypto'
-import { inParallel } from '@base-kv/base/internal'
+import { inParallel } from '@base-kv/base'
 import { poll } from '../poll.ts'
 import { MqttClient, type MqttClientEvents } from './mqtt-client.ts'
 import type { MqttSettings } from './mqtt-settings.ts'

@@ -1,5 +1,5 @@
 /** Runs a workload, and prints its progress and result. */
-import { codeWord } from '@base-kv/base/internal'
+import { codeWord } from '@base-kv/base'
 import { callAdmin } from '../call-admin.ts'
 import type { ClientFlags } from '../client-options.ts'
 import type { NodeLoad } from '../commands/balancer-explain.ts'

@@ -1,7 +1,7 @@
 /** Runs operations at a fixed rate, with a bounded number in flight. */
 import { createHistogram } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type KvError, toKvError } from '@base-kv/base/internal'
+import { type KvError, toKvError } from '@base-kv/base'
 
 const TICK_MS = 10
 /** Operations that are overdue by more than this are skipped, so a stall is not followed by a burst. */

@@ -1,4 +1,4 @@
-import { EndpointFailures, KvError } from '@base-kv/base/internal'
+import { EndpointFailures, KvError } from '@base-kv/base'
 
 /** Shortens or explains the common reasons why no endpoint answers. Any other error is returned unchanged. */
 export function explainUnreachable(error: KvError): KvError {

@@ -1,4 +1,4 @@
-import { codeWord, errorCodes, forService, toKvError } from '@base-kv/base/internal'
+import { codeWord, errorCodes, forService, toKvError } from '@base-kv/base'
 import { asTyped } from '../program-name.ts'
 import { escapeControls } from './escape.ts'
 import { explainUnreachable } from './explain-unreachable.ts'

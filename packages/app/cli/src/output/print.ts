@@ -1,4 +1,4 @@
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { asTyped } from '../program-name.ts'
 import { escapeControls, escapeOutput } from './escape.ts'
 

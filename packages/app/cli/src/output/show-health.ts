@@ -1,5 +1,5 @@
-import { formatSize, shortRangeId } from '@base-kv/base/internal'
-import type { ClusterHealth } from '@base-kv/health/internal'
+import { formatSize, shortRangeId } from '@base-kv/base'
+import type { ClusterHealth } from '@base-kv/health'
 import { localHint } from '../cluster/local-hint.ts'
 import { asTyped } from '../program-name.ts'
 import { wrapSentence } from './fit-columns.ts'

@@ -1,5 +1,5 @@
-import { rangeNamer, showBytesShort } from '@base-kv/base/internal'
-import { nodeOrStore, showRef, type StoreRef } from '@base-kv/health/internal'
+import { rangeNamer, showBytesShort } from '@base-kv/base'
+import { nodeOrStore, showRef, type StoreRef } from '@base-kv/health'
 import type { Format } from './print.ts'
 
 /** How a table refers to the ranges of one service and to their members. */

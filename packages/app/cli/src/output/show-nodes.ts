@@ -1,5 +1,5 @@
 /** The cells that the node tables share. */
-import type { ClusterHealth, ClusterView } from '@base-kv/health/internal'
+import type { ClusterHealth, ClusterView } from '@base-kv/health'
 import type { Cell } from './table.ts'
 
 export const nodeState = (node: string, state: string, health: ClusterHealth | undefined): string =>

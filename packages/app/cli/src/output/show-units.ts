@@ -1,4 +1,4 @@
-export { formatSize as showBytesCount } from '@base-kv/base/internal'
+export { formatSize as showBytesCount } from '@base-kv/base'
 
 /** "3.2s", "4m 10s", "2h 5m", "3d 4h". */
 export function showTime(ms: number): string {

@@ -2,7 +2,7 @@
  * What happens when the reader of standard output goes away. By default, a command finishes its work and keeps its exit
  * code, so that `cluster up --detach | head -1` starts the whole cluster and `status | head -1` still reports a failure.
  */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { printError } from './print-error.ts'
 
 let isListing = false

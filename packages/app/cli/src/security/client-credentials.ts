@@ -1,6 +1,6 @@
 /** The CLI's credentials, from flags or else from the environment. */
 import { readFile, stat } from 'node:fs/promises'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import type { AnyClientOptions } from '@base-kv/client/internal'
 
 export interface CredentialFlags {
@@ -26,7 +26,7 @@ export async function clientCredentials(flags: CredentialFlags): Promise<Pick<An
   }
   const passphraseFile = passphraseFileOf(flags)
   const files = cert && key ? { cert, key, passphraseFile } : {}
-  const tls = ca && (await (await import('@base-kv/rpc/internal')).readTls({ ca, ...files }))
+  const tls = ca && (await (await import('@base-kv/rpc')).readTls({ ca, ...files }))
   return { ...(tls ? { tls } : {}), ...(token ? { token } : {}) }
 }
 
@@ -56,4 +56,4 @@ async function readToken(file: string): Promise<string> {
 
 /** A generated token needs no parser, whose package is slow to load. */
 const tokenOf = async (text: string, source: string): Promise<string> =>
-  /^[\w-]+$/.test(text) ? text : (await import('@base-kv/access/internal')).parseToken(text, source)
+  /^[\w-]+$/.test(text) ? text : (await import('@base-kv/access')).parseToken(text, source)

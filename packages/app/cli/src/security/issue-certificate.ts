@@ -4,8 +4,8 @@ import { isIP } from 'node:net'
 // @peculiar/x509 needs this polyfill to be loaded first.
 import 'reflect-metadata'
 import * as x509 from '@peculiar/x509'
-import { KvError } from '@base-kv/base/internal'
-import { canonicalHost } from '@base-kv/rpc/internal'
+import { KvError } from '@base-kv/base'
+import { canonicalHost } from '@base-kv/rpc'
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' }
 export const DAY_MS = 24 * 3_600_000

@@ -1,7 +1,7 @@
 /** Reads a password from standard input, which keeps it out of the shell history and the process list. */
 import { createInterface } from 'node:readline'
 import { Writable } from 'node:stream'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 
 /** MQTT's limit. */
 const BYTES_MAX = 65_535

@@ -1,5 +1,5 @@
 import { rm, writeFile } from 'node:fs/promises'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { poll } from '../poll.ts'
 
 const WAIT_MS = 10_000

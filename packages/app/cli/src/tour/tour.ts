@@ -3,10 +3,10 @@
  * nothing acknowledged is lost.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { type KvClient, openClient } from '@base-kv/client/internal'
-import { loadNodeConfig } from '@base-kv/daemon/internal'
-import type { ClusterView } from '@base-kv/health/internal'
+import { loadNodeConfig } from '@base-kv/daemon'
+import type { ClusterView } from '@base-kv/health'
 import { callAdmin } from '../call-admin.ts'
 import { configPath } from '../cluster/cluster-folder.ts'
 import { type Interruption, interruption } from '../cluster/interruption.ts'

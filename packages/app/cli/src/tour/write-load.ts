@@ -1,6 +1,6 @@
 /** Writers that never stop: each writes one key after another, and remembers which were acknowledged. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { toKvError } from '@base-kv/base/internal'
+import { toKvError } from '@base-kv/base'
 import type { KvClient } from '@base-kv/client/internal'
 
 export interface WriteLoad {

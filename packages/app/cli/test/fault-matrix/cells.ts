@@ -1,7 +1,7 @@
 /** The commands of the matrix: when each must refuse, and how to verify its effect otherwise. */
 import { expect } from '@jest/globals'
 import { sleep } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import type { Result } from '../simulated-cli.ts'
 import { type Fault, type FaultName, SERVICES } from './faults.ts'
 import { HOME, type Site, tenant } from './site.ts'

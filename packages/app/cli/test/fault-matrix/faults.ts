@@ -1,7 +1,7 @@
 /** The faults of the matrix. Each has a remedy, which the test applies only to commands whose hints name it. */
 import { expect } from '@jest/globals'
 import { type ClusterNode, sleep } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { HOME, KEYS, type Site } from './site.ts'
 
 export const SERVICES = ['kv.store', 'dist.worker', 'inbox.store', 'retain.store']

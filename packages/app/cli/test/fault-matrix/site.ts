@@ -2,9 +2,9 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { openBrokerState } from '@base-kv/broker-state/internal'
+import { openBrokerState } from '@base-kv/broker-state'
 import { type ClusterNode, currentSimulation, NodeCluster, type Settings, sleep } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import * as cli from '../simulated-cli.ts'
 
 /** One key of each range of kv.store. */

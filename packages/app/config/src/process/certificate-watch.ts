@@ -1,6 +1,6 @@
 /** Warns daily before a certificate expires. Open connections outlive it, so expiry would otherwise go unnoticed. */
-import type { Clock, Log, Timers } from '@base-kv/base/internal'
-import { describeCertificate, expiryMsOf, firstToExpire, parseCertificates } from '@base-kv/rpc/internal'
+import type { Clock, Log, Timers } from '@base-kv/base'
+import { describeCertificate, expiryMsOf, firstToExpire, parseCertificates } from '@base-kv/rpc'
 
 const DAY_MS = 24 * 3_600_000
 export const EXPIRY_NEAR_MS = 14 * DAY_MS

@@ -1,6 +1,6 @@
 /** Implements `Log` with pino: one JSON line per event on standard output. */
 import pino from 'pino'
-import type { Log, LogFields } from '@base-kv/base/internal'
+import type { Log, LogFields } from '@base-kv/base'
 import { openLogOutput } from './log-output.ts'
 
 export function openLog(level: string): Log {

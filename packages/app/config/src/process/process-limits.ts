@@ -1,8 +1,8 @@
 /** Sizes what clients may use to the limits that this process really has. */
 import { readFileSync } from 'node:fs'
 import { totalmem } from 'node:os'
-import { limits, usableMemoryBytes } from '@base-kv/base/internal'
-import type { RpcServerLimits } from '@base-kv/rpc/internal'
+import { limits, usableMemoryBytes } from '@base-kv/base'
+import type { RpcServerLimits } from '@base-kv/rpc'
 
 const GIB = 1024 ** 3
 

@@ -1,7 +1,7 @@
 /** The real clock, timers and randomness. */
 import { randomInt } from 'node:crypto'
 import { performance } from 'node:perf_hooks'
-import type { Clock, Random, Timers } from '@base-kv/base/internal'
+import type { Clock, Random, Timers } from '@base-kv/base'
 
 export const realClock: Clock = {
   monotonicMs: () => performance.now(),

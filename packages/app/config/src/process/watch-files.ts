@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
-import type { Timers } from '@base-kv/base/internal'
+import type { Timers } from '@base-kv/base'
 
 const POLL_MS = 1000
 

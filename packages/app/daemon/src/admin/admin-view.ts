@@ -1,5 +1,5 @@
 /** Implements the admin API's view of this node and, through gossip, of the cluster. */
-import { type HostId, KvError, storeId } from '@base-kv/base/internal'
+import { type HostId, KvError, storeId } from '@base-kv/base'
 import {
   type ClientDeps,
   type CurrentClient,
@@ -7,14 +7,14 @@ import {
   type KvClient,
   openClient,
 } from '@base-kv/client/internal'
-import type { History } from '@base-kv/history/internal'
-import type { AdminNode, CursorBases, KeyTraffic, MqttOverview } from '@base-kv/http/internal'
-import { KV_STORE } from '@base-kv/kv-store/internal'
-import { FIRST_LEVEL, highestLevel, impairmentLimits } from '@base-kv/landscape/internal'
-import { usualSyncMs } from '@base-kv/range/internal'
-import type { RpcChannel, TlsOptions, WriteId } from '@base-kv/rpc/internal'
-import type { NodePeers } from '@base-kv/server/internal'
-import type { BalancerControl } from '@base-kv/steering/internal'
+import type { History } from '@base-kv/history'
+import type { AdminNode, CursorBases, KeyTraffic, MqttOverview } from '@base-kv/http'
+import { KV_STORE } from '@base-kv/kv-store'
+import { FIRST_LEVEL, highestLevel, impairmentLimits } from '@base-kv/landscape'
+import { usualSyncMs } from '@base-kv/range'
+import type { RpcChannel, TlsOptions, WriteId } from '@base-kv/rpc'
+import type { NodePeers } from '@base-kv/server'
+import type { BalancerControl } from '@base-kv/steering'
 import type { ClusterLevel } from '../cluster-level.ts'
 import { ClusterCursorBases } from '../cursor-bases.ts'
 import type { ReceivedCalls } from '../balancing/received-calls.ts'

@@ -1,7 +1,7 @@
 /** Adds the load history and the inherited load of each range that this node leads to the descriptors that it gossips. */
-import type { Clock, RangeId } from '@base-kv/base/internal'
-import type { Landscape, SplitHint } from '@base-kv/landscape/internal'
-import type { DescribedRange, DescribedStore } from '@base-kv/overlay/internal'
+import type { Clock, RangeId } from '@base-kv/base'
+import type { Landscape, SplitHint } from '@base-kv/landscape'
+import type { DescribedRange, DescribedStore } from '@base-kv/overlay'
 import { LoadRecorder, type RecordedReplica } from '@base-kv/runtime/internal'
 
 export class LoadHistories {

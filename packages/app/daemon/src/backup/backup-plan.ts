@@ -1,5 +1,5 @@
-import type { Overlay } from '@base-kv/overlay/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import type { Overlay } from '@base-kv/overlay'
+import type { v1 } from '@base-kv/protocol'
 import { retirements } from '../membership/gossip-records.ts'
 
 /** Balancer overrides and pins. Other registers describe nodes that a restored cluster does not have. */

@@ -12,10 +12,10 @@ import {
   PairSpool,
   type Progress,
   type SpooledPage,
-} from '@base-kv/backup/internal'
-import { type Boundary, compareKeys, contains, KvError, limits } from '@base-kv/base/internal'
-import { FIRST_META, lifetimeOf, planRestore, type RestoredRange } from '@base-kv/kv-store/internal'
-import { keyText, type Pair } from '@base-kv/storage/internal'
+} from '@base-kv/backup'
+import { type Boundary, compareKeys, contains, KvError, limits } from '@base-kv/base'
+import { FIRST_META, lifetimeOf, planRestore, type RestoredRange } from '@base-kv/kv-store'
+import { keyText, type Pair } from '@base-kv/storage'
 
 const SERVICE = 'kv.store'
 const NO_VALUE = new Uint8Array(0)

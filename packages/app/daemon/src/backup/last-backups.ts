@@ -1,6 +1,6 @@
 /** The time of each service's last complete backup. It is kept in replicated registers, so every node reports the same. */
-import type { MetricFamily } from '@base-kv/http/internal'
-import type { Overlay } from '@base-kv/overlay/internal'
+import type { MetricFamily } from '@base-kv/http'
+import type { Overlay } from '@base-kv/overlay'
 import { reading } from '../metrics/builders.ts'
 
 const registerOf = (service: string): string => `backup/${service}`

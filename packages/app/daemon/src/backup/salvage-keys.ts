@@ -1,7 +1,7 @@
 /** Reads the intact keys of a quarantined database of kv.store, with the times at which they expire. */
-import { limits } from '@base-kv/base/internal'
-import { lifetimeOf } from '@base-kv/kv-store/internal'
-import { keyText, type Salvaged, salvageData } from '@base-kv/storage/internal'
+import { limits } from '@base-kv/base'
+import { lifetimeOf } from '@base-kv/kv-store'
+import { keyText, type Salvaged, salvageData } from '@base-kv/storage'
 import { leaseName } from './export-backup.ts'
 
 export interface SalvagedKey {

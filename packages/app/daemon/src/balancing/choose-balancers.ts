@@ -1,8 +1,8 @@
 /** Builds the registry of balancers, and selects from the configuration those that each service starts with. */
 import { dirname, resolve } from 'node:path'
-import { builtInFactories } from '@base-kv/balancers/internal'
-import { type Log, toKvError } from '@base-kv/base/internal'
-import { configError, type GivenBalancer, isPackageExport, serviceSections } from '@base-kv/config/internal'
+import { builtInFactories } from '@base-kv/balancers'
+import { type Log, toKvError } from '@base-kv/base'
+import { configError, type GivenBalancer, isPackageExport, serviceSections } from '@base-kv/config'
 import { type BalancerProblem, type Configured, configure, FactoryRegistry } from '@base-kv/runtime/internal'
 import type { NodeConfig } from '../config/index.ts'
 import { coresOf } from '../cpu/cpu-limit.ts'

@@ -2,8 +2,8 @@
  * Counts the calls that clients send to this node one by one. Such a call costs the node that receives it far more than the range's
  * leader, so the balancers must know where they arrive. The operations on a stream of the client library share their messages.
  */
-import { KV_STORE } from '@base-kv/kv-store/internal'
-import { CALL_LOAD } from '@base-kv/landscape/internal'
+import { KV_STORE } from '@base-kv/kv-store'
+import { CALL_LOAD } from '@base-kv/landscape'
 import { hostedServices } from '../hosted-services.ts'
 
 /** The start of the path of each service's gRPC methods. */

@@ -1,5 +1,5 @@
 /** The rates of a store that the balancers' estimate of its load needs, and that no single range can measure. */
-import type { StoreStatistics } from '@base-kv/landscape/internal'
+import type { StoreStatistics } from '@base-kv/landscape'
 
 const NAMES = ['calls.load', 'reads.checks'] as const
 

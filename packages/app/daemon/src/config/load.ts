@@ -1,5 +1,5 @@
 /** A node's configuration, assembled from its settings. */
-import { ADMIN_PORT_OFFSET, limits, memoryShares } from '@base-kv/base/internal'
+import { ADMIN_PORT_OFFSET, limits, memoryShares } from '@base-kv/base'
 import {
   configError,
   type LoadOptions,
@@ -8,8 +8,8 @@ import {
   schema,
   serviceSections,
   type Settings,
-} from '@base-kv/config/internal'
-import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
+} from '@base-kv/config'
+import { MACHINE_ATTRIBUTE } from '@base-kv/landscape'
 import { limitPerNode, nameCollisions, processCount, refuseSharedPorts, settingsOfNode } from './machine-settings.ts'
 import { memoryPlan, oversizedBuffers, refuseSmallLimit } from './memory-plan.ts'
 import type { NodeConfig, ServiceConfig } from './node-config.ts'

@@ -5,7 +5,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { availableParallelism, hostname, networkInterfaces, totalmem } from 'node:os'
 import { join } from 'node:path'
-import { formatSize } from '@base-kv/base/internal'
+import { formatSize } from '@base-kv/base'
 import {
   checkValue,
   configError,
@@ -13,8 +13,8 @@ import {
   schema,
   type Settings,
   type SettingSpec,
-} from '@base-kv/config/internal'
-import { parseAddress } from '@base-kv/rpc/internal'
+} from '@base-kv/config'
+import { parseAddress } from '@base-kv/rpc'
 import { cpuLimitCores } from '../cpu/cpu-limit.ts'
 import { OWNER_FILE } from '../data-dir-owner.ts'
 import { LIMIT_BYTES_MIN } from './memory-plan.ts'

@@ -1,7 +1,7 @@
 /** Divides a node's memory limit among its buffers. docs/internals/performance.md has the resulting sizes and measurements. */
 import { totalmem } from 'node:os'
-import { DEFAULT_MEMORY_BYTES, formatSize, limits, memoryShares } from '@base-kv/base/internal'
-import { configError, type Origin, originText } from '@base-kv/config/internal'
+import { DEFAULT_MEMORY_BYTES, formatSize, limits, memoryShares } from '@base-kv/base'
+import { configError, type Origin, originText } from '@base-kv/config'
 import type { NodeConfig } from './node-config.ts'
 
 const MIB = 1024 * 1024

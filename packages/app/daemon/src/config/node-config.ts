@@ -1,7 +1,7 @@
-import type { GivenBalancer, GivenPlugin } from '@base-kv/config/internal'
-import type { DistDefaults } from '@base-kv/dist-worker/internal'
-import type { InboxDefaults } from '@base-kv/inbox-store/internal'
-import type { TopicLimits } from '@base-kv/topics/internal'
+import type { GivenBalancer, GivenPlugin } from '@base-kv/config'
+import type { DistDefaults } from '@base-kv/dist-worker'
+import type { InboxDefaults } from '@base-kv/inbox-store'
+import type { TopicLimits } from '@base-kv/topics'
 
 /** A validated, frozen configuration, with defaults applied and absolute paths. */
 export interface NodeConfig {

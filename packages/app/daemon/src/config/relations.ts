@@ -1,6 +1,6 @@
 /** Validates constraints between settings. Each error points to a setting that can resolve it. */
-import { configError, fileFault, isUnspecified, type Origin } from '@base-kv/config/internal'
-import { isLoopback, parseAddress } from '@base-kv/rpc/internal'
+import { configError, fileFault, isUnspecified, type Origin } from '@base-kv/config'
+import { isLoopback, parseAddress } from '@base-kv/rpc'
 import type { NodeConfig, TlsPaths } from './node-config.ts'
 
 /** The manual shows these in place of a secret, so everyone knows them. */

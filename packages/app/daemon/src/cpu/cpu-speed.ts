@@ -3,7 +3,7 @@
  * that is native code, whose speed does not depend on how far the JIT compiler has got. The best recent time counts, because
  * load can only make the probe slower.
  */
-import type { Clock, Timers } from '@base-kv/base/internal'
+import type { Clock, Timers } from '@base-kv/base'
 
 const SAMPLE_MS = 5_000
 /** Ten minutes. */

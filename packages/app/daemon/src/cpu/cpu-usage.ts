@@ -2,7 +2,7 @@
  * Samples how near the node is to saturation. Everything except disk I/O runs on the main thread, so a node is saturated when
  * that thread is, regardless of its number of cores, or when all its threads together reach a CPU limit.
  */
-import type { Clock, Timers } from '@base-kv/base/internal'
+import type { Clock, Timers } from '@base-kv/base'
 
 const SAMPLE_MS = 5_000
 /** The followers of a saturated leader use at least this share of their limit. */

@@ -2,10 +2,10 @@
  * Opens a new connection to one member after another. An open TLS connection outlives its certificates, so without this a
  * missed renewal would show only at the next restart.
  */
-import { type KvError, type Timers, toKvError } from '@base-kv/base/internal'
-import { type Overlay, PROBE_PATH } from '@base-kv/overlay/internal'
-import { isRefusal, type RpcChannel } from '@base-kv/rpc/internal'
-import type { NodePeers } from '@base-kv/server/internal'
+import { type KvError, type Timers, toKvError } from '@base-kv/base'
+import { type Overlay, PROBE_PATH } from '@base-kv/overlay'
+import { isRefusal, type RpcChannel } from '@base-kv/rpc'
+import type { NodePeers } from '@base-kv/server'
 
 const INTERVAL_MS = 3_000
 const ANSWER_WITHIN_MS = 3_000

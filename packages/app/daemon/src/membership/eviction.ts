@@ -1,11 +1,11 @@
 /** What happens to the data directory of a node that must stop serving. */
 import { mkdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { type KvError, pollUntil } from '@base-kv/base/internal'
-import { realClock, realTimers } from '@base-kv/config/internal'
-import type { Eviction, NodeIdentity } from '@base-kv/identity/internal'
-import type { Storage } from '@base-kv/storage/internal'
-import type { Store } from '@base-kv/store/internal'
+import { type KvError, pollUntil } from '@base-kv/base'
+import { realClock, realTimers } from '@base-kv/config'
+import type { Eviction, NodeIdentity } from '@base-kv/identity'
+import type { Storage } from '@base-kv/storage'
+import type { Store } from '@base-kv/store'
 import { resetUnboundStores } from '../unbound-stores.ts'
 
 /** How long a node that has just restarted may take to apply its log. */

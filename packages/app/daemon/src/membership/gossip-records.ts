@@ -1,8 +1,8 @@
 /** What membership stores in gossip: one report per node, and registers for node lifecycles, accepted sizes, retired services, upgrades and lost writes. */
 import { createHash } from 'node:crypto'
-import { type ClusterMember, type HealthProblem, healthSeverities } from '@base-kv/health/internal'
-import { isEpoch } from '@base-kv/identity/internal'
-import { FIRST_LEVEL, LATEST_LEVEL } from '@base-kv/landscape/internal'
+import { type ClusterMember, type HealthProblem, healthSeverities } from '@base-kv/health'
+import { isEpoch } from '@base-kv/identity'
+import { FIRST_LEVEL, LATEST_LEVEL } from '@base-kv/landscape'
 
 /** Both are absent in earlier releases. */
 export interface OwnFindings {

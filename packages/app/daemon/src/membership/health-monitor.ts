@@ -1,5 +1,5 @@
 /** Feeds the health model with what this node knows. */
-import { type Clock, ZONES_RULE } from '@base-kv/base/internal'
+import { type Clock, ZONES_RULE } from '@base-kv/base'
 import {
   assessHealth,
   brokerProblems,
@@ -10,13 +10,13 @@ import {
   isFullyServed,
   missingReplicas,
   surveyServices,
-} from '@base-kv/health/internal'
-import { highestLevel, supportedLevelOf } from '@base-kv/landscape/internal'
-import type { BrokerMonitor } from '@base-kv/live/internal'
-import type { DescribedStore, LandscapeStore, Overlay } from '@base-kv/overlay/internal'
+} from '@base-kv/health'
+import { highestLevel, supportedLevelOf } from '@base-kv/landscape'
+import type { BrokerMonitor } from '@base-kv/live'
+import type { DescribedStore, LandscapeStore, Overlay } from '@base-kv/overlay'
 import { movesOfAspect } from '@base-kv/runtime/internal'
-import type { NodePeers } from '@base-kv/server/internal'
-import type { BalancerControl, BalancerState } from '@base-kv/steering/internal'
+import type { NodePeers } from '@base-kv/server'
+import type { BalancerControl, BalancerState } from '@base-kv/steering'
 import type { NodeConfig } from '../config/index.ts'
 import type { Roster } from './roster.ts'
 

@@ -1,5 +1,5 @@
-import { v1 } from '@base-kv/protocol/internal'
-import type { RpcChannel } from '@base-kv/rpc/internal'
+import { v1 } from '@base-kv/protocol'
+import type { RpcChannel } from '@base-kv/rpc'
 
 const TIMEOUT_MS = 3_000
 

@@ -1,5 +1,5 @@
 /** Drain, decommission, can-stop and recovery, for any node of the cluster, and the acceptance of a smaller cluster. */
-import { KvError, toKvError } from '@base-kv/base/internal'
+import { KvError, toKvError } from '@base-kv/base'
 import type { KvClient } from '@base-kv/client/internal'
 import {
   allMembers,
@@ -22,7 +22,7 @@ import {
   shortageOf,
   spareVoters,
   surveyServices,
-} from '@base-kv/health/internal'
+} from '@base-kv/health'
 import {
   type AcceptedSize,
   HttpError,
@@ -31,9 +31,9 @@ import {
   type NodeNames,
   type NodeSelection,
   type StopCheck,
-} from '@base-kv/http/internal'
-import { impairmentLimits, poorlyLinked } from '@base-kv/landscape/internal'
-import type { Overlay } from '@base-kv/overlay/internal'
+} from '@base-kv/http'
+import { impairmentLimits, poorlyLinked } from '@base-kv/landscape'
+import type { Overlay } from '@base-kv/overlay'
 import {
   acceptanceRegister,
   acceptances,

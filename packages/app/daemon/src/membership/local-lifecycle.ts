@@ -1,8 +1,8 @@
 /** Applies the drain and decommission requests to this node's own stores, and to the moves that they lead. */
-import { KvError, type Log, parseStoreId, type Timers } from '@base-kv/base/internal'
-import type { Leaving } from '@base-kv/landscape/internal'
-import type { DescribedStore, Overlay } from '@base-kv/overlay/internal'
-import type { Store } from '@base-kv/store/internal'
+import { KvError, type Log, parseStoreId, type Timers } from '@base-kv/base'
+import type { Leaving } from '@base-kv/landscape'
+import type { DescribedStore, Overlay } from '@base-kv/overlay'
+import type { Store } from '@base-kv/store'
 import { lifecycleRequests } from './gossip-records.ts'
 
 const HAND_OVER_INTERVAL_MS = 500

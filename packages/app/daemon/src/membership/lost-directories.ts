@@ -1,8 +1,8 @@
 /** Finds the data directories that must not be started after a recovery. It reads only files, so no node needs to be running. */
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { mergedOverrides } from '@base-kv/overlay/internal'
-import { readStoreId } from '@base-kv/storage/internal'
+import { mergedOverrides } from '@base-kv/overlay'
+import { readStoreId } from '@base-kv/storage'
 import { lostStores } from './gossip-records.ts'
 
 /**

@@ -2,7 +2,7 @@
  * Keeps the report of a node that has served a second cluster. That node exits, so the member that receives its report stores
  * it in a register, which reaches every node and survives their restarts.
  */
-import { type ClusterMember, type HealthProblem, healthProblem } from '@base-kv/health/internal'
+import { type ClusterMember, type HealthProblem, healthProblem } from '@base-kv/health'
 import { type LostWrites, lostWritesRecords } from './gossip-records.ts'
 
 /** Ends a report that no change of the membership ends, such as that of a node that had been removed before. */

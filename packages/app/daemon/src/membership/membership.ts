@@ -1,10 +1,10 @@
 /** Keeps this node's durable member list, its peer links and its gossip report in step with the cluster. */
-import type { Log, Timers } from '@base-kv/base/internal'
-import { type ClusterMember, isFullyServed, surveyServices } from '@base-kv/health/internal'
-import type { NodeIdentity } from '@base-kv/identity/internal'
-import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
-import type { Overlay } from '@base-kv/overlay/internal'
-import type { NodePeers } from '@base-kv/server/internal'
+import type { Log, Timers } from '@base-kv/base'
+import { type ClusterMember, isFullyServed, surveyServices } from '@base-kv/health'
+import type { NodeIdentity } from '@base-kv/identity'
+import { MACHINE_ATTRIBUTE } from '@base-kv/landscape'
+import type { Overlay } from '@base-kv/overlay'
+import type { NodePeers } from '@base-kv/server'
 import {
   acceptanceRegister,
   encodeReport,

@@ -1,10 +1,10 @@
 /** The health problems that only the affected node can see. It reports them to the others through gossip. */
 import type { X509Certificate } from 'node:crypto'
-import type { KvError } from '@base-kv/base/internal'
-import { EXPIRY_NEAR_MS } from '@base-kv/config/internal'
-import { type HealthProblem, healthProblem } from '@base-kv/health/internal'
-import type { GossipFault } from '@base-kv/overlay/internal'
-import { describeCertificate, expiryMsOf, firstToExpire } from '@base-kv/rpc/internal'
+import type { KvError } from '@base-kv/base'
+import { EXPIRY_NEAR_MS } from '@base-kv/config'
+import { type HealthProblem, healthProblem } from '@base-kv/health'
+import type { GossipFault } from '@base-kv/overlay'
+import { describeCertificate, expiryMsOf, firstToExpire } from '@base-kv/rpc'
 import type { LoadFailure } from '../security/node-security.ts'
 import type { FailedConnection } from './connection-checks.ts'
 

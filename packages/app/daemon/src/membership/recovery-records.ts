@@ -1,7 +1,7 @@
 /** What recovery stores in gossip registers: the keys that were re-created, and the services that were retired. */
-import type { Log } from '@base-kv/base/internal'
-import type { Overlay } from '@base-kv/overlay/internal'
-import { decodeRecreation, encodeRecreation, type Recreation, type Store } from '@base-kv/store/internal'
+import type { Log } from '@base-kv/base'
+import type { Overlay } from '@base-kv/overlay'
+import { decodeRecreation, encodeRecreation, type Recreation, type Store } from '@base-kv/store'
 import { retirementRegister, retirements } from './gossip-records.ts'
 
 const RECREATION_PREFIX = 'r/'

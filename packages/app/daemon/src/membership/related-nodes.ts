@@ -1,5 +1,5 @@
 /** The nodes that an action on some named nodes affects too. Pure. */
-import type { ClusterMember, ClusterObservation } from '@base-kv/health/internal'
+import type { ClusterMember, ClusterObservation } from '@base-kv/health'
 import { derivationOf, derivedAddress } from '../config/node-names.ts'
 
 /**

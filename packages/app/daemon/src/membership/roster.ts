@@ -2,17 +2,17 @@
  * The cluster's members, including those that are down, and their lifecycles. Combines gossip, which forgets a stopped
  * node, with the durable member lists of this node and the others.
  */
-import { type HostId, parseStoreId, type StoreId } from '@base-kv/base/internal'
+import { type HostId, parseStoreId, type StoreId } from '@base-kv/base'
 import {
   type ClusterMember,
   countMachines,
   type HealthProblem,
   healthProblem,
   type NodeLifecycle,
-} from '@base-kv/health/internal'
-import type { NodeIdentity } from '@base-kv/identity/internal'
-import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
-import type { Overlay, LandscapeStore } from '@base-kv/overlay/internal'
+} from '@base-kv/health'
+import type { NodeIdentity } from '@base-kv/identity'
+import { MACHINE_ATTRIBUTE } from '@base-kv/landscape'
+import type { Overlay, LandscapeStore } from '@base-kv/overlay'
 import { acceptances, decodeReport, lifecycleRequests, type NodeReport, retirements } from './gossip-records.ts'
 
 export class Roster {

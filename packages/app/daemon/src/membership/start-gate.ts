@@ -3,10 +3,10 @@
  * replica elects itself at once, before a handshake can tell it that its keys were recovered or re-created elsewhere.
  * Replicas with other voters need no gate, because no node grants a vote for an election timeout after its start.
  */
-import { KvError, sleep, type Timers } from '@base-kv/base/internal'
-import type { NodeIdentity } from '@base-kv/identity/internal'
-import type { NodePeers } from '@base-kv/server/internal'
-import type { Store } from '@base-kv/store/internal'
+import { KvError, sleep, type Timers } from '@base-kv/base'
+import type { NodeIdentity } from '@base-kv/identity'
+import type { NodePeers } from '@base-kv/server'
+import type { Store } from '@base-kv/store'
 
 const POLL_MS = 10
 const DATA_CALLS = /^\/basekv\.v1\.(KV|DistWorker|InboxStore|RetainStore|Backup)\//

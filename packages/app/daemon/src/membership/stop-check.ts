@@ -8,8 +8,8 @@ import {
   type StopObstacle,
   stopObstacles,
   stopStep,
-} from '@base-kv/health/internal'
-import type { StopCheck } from '@base-kv/http/internal'
+} from '@base-kv/health'
+import type { StopCheck } from '@base-kv/http'
 import { ambiguousNames, RENAME_HINT } from './related-nodes.ts'
 
 export interface StopEvidence {

@@ -1,5 +1,5 @@
-import type { MetricFamily } from '@base-kv/http/internal'
-import type { Command } from '@base-kv/landscape/internal'
+import type { MetricFamily } from '@base-kv/http'
+import type { Command } from '@base-kv/landscape'
 import { reading } from './builders.ts'
 
 type Counts = Record<Command['kind'], { done: number; failed: number }>

@@ -1,5 +1,5 @@
-import { LatencyHistogram } from '@base-kv/base/internal'
-import type { MetricFamily, Reading } from '@base-kv/http/internal'
+import { LatencyHistogram } from '@base-kv/base'
+import type { MetricFamily, Reading } from '@base-kv/http'
 
 export const reading = (labels: Reading['labels'], value: number | LatencyHistogram): Reading =>
   value instanceof LatencyHistogram ? { labels, value: value.sumMs / 1_000, histogram: value } : { labels, value }

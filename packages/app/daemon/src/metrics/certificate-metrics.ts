@@ -1,5 +1,5 @@
-import type { MetricFamily } from '@base-kv/http/internal'
-import { chainExpiries } from '@base-kv/rpc/internal'
+import type { MetricFamily } from '@base-kv/http'
+import { chainExpiries } from '@base-kv/rpc'
 import { reading } from './builders.ts'
 
 export interface Certificates {

@@ -1,5 +1,5 @@
-import { errorCodes, type KvErrorCode } from '@base-kv/base/internal'
-import type { Reading } from '@base-kv/http/internal'
+import { errorCodes, type KvErrorCode } from '@base-kv/base'
+import type { Reading } from '@base-kv/http'
 
 /** Counts errors by code. Every series starts at 0, because `rate()` misses the first increment of a new one. */
 export class ErrorCounts {

@@ -1,6 +1,6 @@
 /** The health model of `base-kv status` and GET /cluster/health, as metrics. */
-import { type ClusterHealth, type HealthProblem, healthSeverities } from '@base-kv/health/internal'
-import type { MetricFamily } from '@base-kv/http/internal'
+import { type ClusterHealth, type HealthProblem, healthSeverities } from '@base-kv/health'
+import type { MetricFamily } from '@base-kv/http'
 import { metric, ofEach, reading } from './builders.ts'
 
 /** The metric has no severity, so a planned change would look like an outage. */

@@ -1,5 +1,5 @@
-import type { MetricFamily } from '@base-kv/http/internal'
-import type { KvStats } from '@base-kv/kv-store/internal'
+import type { MetricFamily } from '@base-kv/http'
+import type { KvStats } from '@base-kv/kv-store'
 import { metric, reading } from './builders.ts'
 
 /** Transactions, watches, expiry and locks of kv.store. */

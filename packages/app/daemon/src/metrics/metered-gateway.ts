@@ -1,7 +1,7 @@
-import { type Clock, LatencyHistogram } from '@base-kv/base/internal'
-import type { RequestCounts } from '@base-kv/history/internal'
-import type { MetricFamily } from '@base-kv/http/internal'
-import { Gateway, type GatewayReply, type GatewayRequest } from '@base-kv/server/internal'
+import { type Clock, LatencyHistogram } from '@base-kv/base'
+import type { RequestCounts } from '@base-kv/history'
+import type { MetricFamily } from '@base-kv/http'
+import { Gateway, type GatewayReply, type GatewayRequest } from '@base-kv/server'
 import { metric, ofEach, reading } from './builders.ts'
 import { ErrorCounts } from './error-counts.ts'
 

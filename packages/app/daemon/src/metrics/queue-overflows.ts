@@ -1,7 +1,7 @@
 /** Names the MQTT clients whose queues drop their oldest messages. No reply tells a broker of that, so the node reports it. */
-import type { Log } from '@base-kv/base/internal'
-import type { MetricFamily } from '@base-kv/http/internal'
-import { type ClientLog, clientLog, safeText } from '@base-kv/rpc/internal'
+import type { Log } from '@base-kv/base'
+import type { MetricFamily } from '@base-kv/http'
+import { type ClientLog, clientLog, safeText } from '@base-kv/rpc'
 
 /** Bounds the number of time series. Further clients share an empty label. */
 const NAMED_CLIENTS_MAX = 1_000

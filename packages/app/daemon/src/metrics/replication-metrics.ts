@@ -1,7 +1,7 @@
 /** Raft progress and data sizes, aggregated over the replicas of each local store. */
-import type { MetricFamily } from '@base-kv/http/internal'
-import type { RangeDescriptor, StoreDescriptor } from '@base-kv/landscape/internal'
-import type { Store } from '@base-kv/store/internal'
+import type { MetricFamily } from '@base-kv/http'
+import type { RangeDescriptor, StoreDescriptor } from '@base-kv/landscape'
+import type { Store } from '@base-kv/store'
 import { ofEach } from './builders.ts'
 
 export function replicationMetrics(stores: ReadonlyMap<string, Store>): MetricFamily[] {

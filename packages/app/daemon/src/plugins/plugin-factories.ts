@@ -1,5 +1,5 @@
 /** Balancer factories for a third-party package. None of the package's code runs on the main thread. */
-import { KvError, toKvError } from '@base-kv/base/internal'
+import { KvError, toKvError } from '@base-kv/base'
 import { type BalancerFactory, type IsolatedBalancer, rulesByKey } from '@base-kv/runtime/internal'
 import { PluginThread } from './plugin-thread.ts'
 import type { PluginSource } from './plugin-worker.ts'

@@ -2,8 +2,8 @@
  * The list of `backup restore --nodes`. Every machine must derive the same layout, so the machines and zones come from this
  * list alone. The local configuration only checks it.
  */
-import type { NodePlace } from '@base-kv/backup/internal'
-import { KvError } from '@base-kv/base/internal'
+import type { NodePlace } from '@base-kv/backup'
+import { KvError } from '@base-kv/base'
 import type { NodeConfig } from '../config/index.ts'
 import { derivationOf } from '../config/node-names.ts'
 

@@ -11,13 +11,13 @@ import {
   type Progress,
   RestoreLayout,
   StoreRestore,
-} from '@base-kv/backup/internal'
-import { KvError, silentLog, systemRemedy } from '@base-kv/base/internal'
-import { realClock, realTimers } from '@base-kv/config/internal'
-import { MEMBERS_FILE, restoredMembersFile } from '@base-kv/identity/internal'
-import { FIRST_LEVEL } from '@base-kv/landscape/internal'
-import { initialProposals } from '@base-kv/overlay/internal'
-import { durableFile, MemoryBudget, openStorage, type Storage } from '@base-kv/storage/internal'
+} from '@base-kv/backup'
+import { KvError, silentLog, systemRemedy } from '@base-kv/base'
+import { realClock, realTimers } from '@base-kv/config'
+import { MEMBERS_FILE, restoredMembersFile } from '@base-kv/identity'
+import { FIRST_LEVEL } from '@base-kv/landscape'
+import { initialProposals } from '@base-kv/overlay'
+import { durableFile, MemoryBudget, openStorage, type Storage } from '@base-kv/storage'
 import type { NodeConfig } from '../config/index.ts'
 import { OTHER_NODES } from '../config/machine-settings.ts'
 import { claimDataDir, OWNER_FILE } from '../data-dir-owner.ts'

@@ -1,9 +1,9 @@
 /** Reads the access file, and checks the key files that it names. */
 import { readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { checkKeyFiles, parsePolicy, type Policy, policyDigest, yamlWarnings } from '@base-kv/access/internal'
-import { KvError } from '@base-kv/base/internal'
-import { parseOnChange } from '@base-kv/config/internal'
+import { checkKeyFiles, parsePolicy, type Policy, policyDigest, yamlWarnings } from '@base-kv/access'
+import { KvError } from '@base-kv/base'
+import { parseOnChange } from '@base-kv/config'
 
 export interface AccessFile {
   readonly policy: Policy

@@ -2,9 +2,9 @@
 import type { X509Certificate } from 'node:crypto'
 import { stat } from 'node:fs/promises'
 import { isDeepStrictEqual } from 'node:util'
-import { AccessControl, certificateUser, type Policy, type TokenVerifier } from '@base-kv/access/internal'
-import { type Clock, KvError, type Log, type Timers, toKvError } from '@base-kv/base/internal'
-import { type FollowedFiles, followFiles, watchCertificate } from '@base-kv/config/internal'
+import { AccessControl, certificateUser, type Policy, type TokenVerifier } from '@base-kv/access'
+import { type Clock, KvError, type Log, type Timers, toKvError } from '@base-kv/base'
+import { type FollowedFiles, followFiles, watchCertificate } from '@base-kv/config'
 import {
   certificateProblem,
   chainOf,
@@ -14,7 +14,7 @@ import {
   parseCertificates,
   readTls,
   type TlsOptions,
-} from '@base-kv/rpc/internal'
+} from '@base-kv/rpc'
 import type { NodeConfig } from '../config/index.ts'
 import { lacksGossipSecret, sortSecrets } from '../config/relations.ts'
 import { type AccessFile, accessFileReader } from './access-file.ts'

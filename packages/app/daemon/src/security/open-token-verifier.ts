@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto'
 import { dirname, join } from 'node:path'
-import { TokenVerifier } from '@base-kv/access/internal'
-import type { Log } from '@base-kv/base/internal'
-import { realClock, realTimers } from '@base-kv/config/internal'
-import type { DurableFile } from '@base-kv/overlay/internal'
+import { TokenVerifier } from '@base-kv/access'
+import type { Log } from '@base-kv/base'
+import { realClock, realTimers } from '@base-kv/config'
+import type { DurableFile } from '@base-kv/overlay'
 import type { NodeConfig } from '../config/index.ts'
 import type { NodeIoDeps } from '../node-io.ts'
 

@@ -1,6 +1,6 @@
 import { chmod } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { Log } from '@base-kv/base/internal'
+import type { Log } from '@base-kv/base'
 
 /** Makes new files private to their owner, and closes the directory of stores that were created with wider modes. */
 export async function keepDataPrivate(dataDir: string, log: Log): Promise<void> {

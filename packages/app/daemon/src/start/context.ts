@@ -1,8 +1,8 @@
 /** What all phases of a start share. */
 import { randomUUID } from 'node:crypto'
-import { type HostId, hostId, type KvError, type Log } from '@base-kv/base/internal'
-import { realClock, realRandom, realTimers } from '@base-kv/config/internal'
-import type { ChannelOpener, TlsOptions } from '@base-kv/rpc/internal'
+import { type HostId, hostId, type KvError, type Log } from '@base-kv/base'
+import { realClock, realRandom, realTimers } from '@base-kv/config'
+import type { ChannelOpener, TlsOptions } from '@base-kv/rpc'
 import { AdminView } from '../admin/admin-view.ts'
 import { ReceivedCalls } from '../balancing/received-calls.ts'
 import { chooseBalancers, type ChosenBalancers } from '../balancing/choose-balancers.ts'

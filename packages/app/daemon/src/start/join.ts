@@ -1,8 +1,8 @@
 /** The last phases: the node meets its peers, and then starts its background work. */
-import { realClock, realTimers } from '@base-kv/config/internal'
-import { KV_STORE } from '@base-kv/kv-store/internal'
-import type { RpcServer } from '@base-kv/rpc/internal'
-import { Sweeper } from '@base-kv/serving/internal'
+import { realClock, realTimers } from '@base-kv/config'
+import { KV_STORE } from '@base-kv/kv-store'
+import type { RpcServer } from '@base-kv/rpc'
+import { Sweeper } from '@base-kv/serving'
 import type { Serving } from '../admin/admin-view.ts'
 import { Balancing } from '../balancing/balancing.ts'
 import { serviceOf } from '../hosted-services.ts'

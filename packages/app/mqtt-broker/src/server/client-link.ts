@@ -14,7 +14,7 @@ import {
   type SessionRequest,
   type Subscription,
   violation,
-} from '@base-kv/mqtt-engine/internal'
+} from '@base-kv/mqtt-engine'
 import type * as mqtt from 'mqtt-packet'
 import { ClientSocket } from './client-socket.ts'
 import { type Encoded, MQTT_5, PacketEncoder, type Reply, TOPIC_ALIASES_MAX } from './packet-encoder.ts'

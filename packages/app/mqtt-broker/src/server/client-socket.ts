@@ -1,7 +1,7 @@
 /** Writes to one client's stream, and closes it. */
 import type { Duplex } from 'node:stream'
-import { SlidingList } from '@base-kv/base/internal'
-import { Reason, reasonError, watchSendQueue } from '@base-kv/mqtt-engine/internal'
+import { SlidingList } from '@base-kv/base'
+import { Reason, reasonError, watchSendQueue } from '@base-kv/mqtt-engine'
 import type { Encoded } from './packet-encoder.ts'
 import type { WriteTurns } from './write-turns.ts'
 

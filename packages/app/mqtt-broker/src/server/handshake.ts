@@ -12,7 +12,7 @@ import {
   reasonOf,
   violation,
   withReason,
-} from '@base-kv/mqtt-engine/internal'
+} from '@base-kv/mqtt-engine'
 import type * as mqtt from 'mqtt-packet'
 import { type ClientLink, propertiesOf, replyTooLarge } from './client-link.ts'
 import { MQTT_5, TOPIC_ALIASES_MAX } from './packet-encoder.ts'

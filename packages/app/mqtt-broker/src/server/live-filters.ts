@@ -1,5 +1,5 @@
 /** Listens on the emitter once for each filter of the connected clients. */
-import type { Connection, Emitter, Listener } from '@base-kv/mqtt-engine/internal'
+import type { Connection, Emitter, Listener } from '@base-kv/mqtt-engine'
 
 interface Entry {
   readonly connections: Set<Connection>

@@ -1,6 +1,6 @@
 /** Serves MQTT 3.1, 3.1.1 and 5 on streams, as a host of the MQTT engine. It knows nothing of listeners and settings files. */
 import type { Duplex } from 'node:stream'
-import type { BrokerState } from '@base-kv/broker-state/internal'
+import type { BrokerState } from '@base-kv/broker-state'
 import {
   type Client,
   type Emitter,
@@ -15,7 +15,7 @@ import {
   refusal,
   RetainedMessages,
   Sessions,
-} from '@base-kv/mqtt-engine/internal'
+} from '@base-kv/mqtt-engine'
 import type * as mqtt from 'mqtt-packet'
 import { ClientLink, type ClientLinkDeps } from './client-link.ts'
 import { Handshake } from './handshake.ts'

@@ -8,7 +8,7 @@ import {
   Reason,
   reasonOf,
   SHARED_PAYLOAD_BYTES,
-} from '@base-kv/mqtt-engine/internal'
+} from '@base-kv/mqtt-engine'
 import * as mqtt from 'mqtt-packet'
 
 export const MQTT_5 = 5

@@ -9,7 +9,7 @@ import {
   reasonOf,
   tooLarge,
   withReason,
-} from '@base-kv/mqtt-engine/internal'
+} from '@base-kv/mqtt-engine'
 import * as mqtt from 'mqtt-packet'
 import { writeVarint } from './packet-encoder.ts'
 

@@ -1,6 +1,6 @@
 /** The settings of an MQTT server, and what it asks of and tells the program around it. */
 import type { Duplex } from 'node:stream'
-import type { AccessRules, Client, OverflowedLimit, Reason, SessionOptions } from '@base-kv/mqtt-engine/internal'
+import type { AccessRules, Client, OverflowedLimit, Reason, SessionOptions } from '@base-kv/mqtt-engine'
 
 /** The emitter's matcher takes no more. */
 export const TOPIC_LEVELS_MAX = 100

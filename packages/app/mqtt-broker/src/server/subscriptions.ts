@@ -2,7 +2,7 @@
  * One client's SUBSCRIBE and UNSUBSCRIBE. A new subscription listens for live messages first, then joins its group if it
  * is shared, and is stored last. A publisher that finds it can therefore always reach it.
  */
-import { isMembersTopic, type Membership, membershipOf, subscribedFilter } from '@base-kv/broker-state/internal'
+import { isMembersTopic, type Membership, membershipOf, subscribedFilter } from '@base-kv/broker-state'
 import {
   type Connection,
   DRAIN_MS,
@@ -23,8 +23,8 @@ import {
   subscriptionOf,
   violation,
   withPrincipal,
-} from '@base-kv/mqtt-engine/internal'
-import { checkFilter, passingTopicLimits, stateLimits } from '@base-kv/topics/internal'
+} from '@base-kv/mqtt-engine'
+import { checkFilter, passingTopicLimits, stateLimits } from '@base-kv/topics'
 import type * as mqtt from 'mqtt-packet'
 import { type ClientLink, propertiesOf, replyTooLarge } from './client-link.ts'
 import type { LiveFilters } from './live-filters.ts'

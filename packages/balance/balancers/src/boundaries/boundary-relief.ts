@@ -2,8 +2,8 @@
  * How much a range boundary relieves the busiest node. The busy ranges of the leaders concerned are placed twice, once with the
  * boundary and once without, where `range-leader` and `replica-count` could take them.
  */
-import type { StoreId } from '@base-kv/base/internal'
-import type { StoreDescriptor } from '@base-kv/landscape/internal'
+import type { StoreId } from '@base-kv/base'
+import type { StoreDescriptor } from '@base-kv/landscape'
 import { type LoadMeasure, percentText, type RangeUsage, type View } from '@base-kv/runtime/internal'
 import { countDownStores, leaderProblems, rebalanceProblem } from '../eligible.ts'
 import { FailureDomains } from '../placement/failure-domains.ts'

@@ -1,5 +1,5 @@
 /** The default split for load: it is made when it lets work move to a store with room, and that is worth its cost. */
-import type { StoreId } from '@base-kv/base/internal'
+import type { StoreId } from '@base-kv/base'
 import {
   featureLevels,
   levelOf,
@@ -7,7 +7,7 @@ import {
   type RangeDescriptor,
   type RouteEntry,
   type SplitHint,
-} from '@base-kv/landscape/internal'
+} from '@base-kv/landscape'
 import {
   type Finding,
   leaderWorkOf,

@@ -2,8 +2,8 @@
  * Bounds the number of ranges on a store. A `maxRangesPerStore` that is set counts every range. The default only bounds what load
  * splits make: it ignores large and pinned ranges, and allows more cold ones, which merges remove later.
  */
-import type { StoreId } from '@base-kv/base/internal'
-import type { RangeDescriptor } from '@base-kv/landscape/internal'
+import type { StoreId } from '@base-kv/base'
+import type { RangeDescriptor } from '@base-kv/landscape'
 import { countText, type Finding, leaderWorkOf, rangeUsage, type View } from '@base-kv/runtime/internal'
 import type { Findings } from '../findings.ts'
 

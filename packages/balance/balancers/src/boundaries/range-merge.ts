@@ -2,8 +2,8 @@
  * Merges small adjacent ranges that have been cold for long, or whose boundary costs more than it gains (warm-merge.ts), unless
  * an operator pinned the split between them.
  */
-import { compareKeys, formatSize } from '@base-kv/base/internal'
-import { featureLevels, levelOf, LOAD_SCALES_MS, type RouteEntry } from '@base-kv/landscape/internal'
+import { compareKeys, formatSize } from '@base-kv/base'
+import { featureLevels, levelOf, LOAD_SCALES_MS, type RouteEntry } from '@base-kv/landscape'
 import type { Balancer, Evidence, Finding, Move, Outcome, RuleSpec, View } from '@base-kv/runtime/internal'
 import {
   durationText,

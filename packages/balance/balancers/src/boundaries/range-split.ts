@@ -1,5 +1,5 @@
 /** Splits ranges that are too large, hot by an operator's rule, or worth splitting for load (load-split.ts). */
-import { formatSize, type StoreId } from '@base-kv/base/internal'
+import { formatSize, type StoreId } from '@base-kv/base'
 import {
   featureLevels,
   levelOf,
@@ -7,7 +7,7 @@ import {
   type RouteEntry,
   type SplitHint,
   type StoreDescriptor,
-} from '@base-kv/landscape/internal'
+} from '@base-kv/landscape'
 import type { Balancer, Evidence, Finding, Move, Outcome, RuleSpec, View } from '@base-kv/runtime/internal'
 import {
   countText,

@@ -1,5 +1,5 @@
 /** Rules out load splits after which requests would need both halves: each would then cost more, and load both leaders. */
-import type { RangeDescriptor, SplitHint, StoreDescriptor } from '@base-kv/landscape/internal'
+import type { RangeDescriptor, SplitHint, StoreDescriptor } from '@base-kv/landscape'
 import { type Finding, percentText, sustainedWorkOf } from '@base-kv/runtime/internal'
 
 const SPAN_SHARE_MAX = 0.5

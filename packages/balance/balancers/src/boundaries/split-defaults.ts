@@ -2,8 +2,8 @@
  * The size limits that apply where an operator has set none. Every range costs CPU time on all its voters, so a range splits for its
  * size only if another node can take a part, or if a copy of it would take too long or would not fit on a disk.
  */
-import type { StoreId } from '@base-kv/base/internal'
-import { type RangeDescriptor, supportsFewRanges } from '@base-kv/landscape/internal'
+import type { StoreId } from '@base-kv/base'
+import { type RangeDescriptor, supportsFewRanges } from '@base-kv/landscape'
 import { rangeUsage, spareBytes, type View } from '@base-kv/runtime/internal'
 import { countDownStores, isDecommissioning } from '../eligible.ts'
 

@@ -1,6 +1,6 @@
 /** Reads a range's split hints: its sustained load, and the keys that divide it. */
-import { compareKeys } from '@base-kv/base/internal'
-import type { RangeDescriptor, SplitHint } from '@base-kv/landscape/internal'
+import { compareKeys } from '@base-kv/base'
+import type { RangeDescriptor, SplitHint } from '@base-kv/landscape'
 import { type Evidence, type Finding, percentText, sustainedWorkOf } from '@base-kv/runtime/internal'
 
 /** A load split must leave at least this share of the load on each side. */

@@ -1,6 +1,6 @@
 /** The default merge of ranges that have load: it is made when their boundary costs more than it gains. */
-import { formatSize, type RangeId, type StoreId } from '@base-kv/base/internal'
-import { type RouteEntry, supportsCosts } from '@base-kv/landscape/internal'
+import { formatSize, type RangeId, type StoreId } from '@base-kv/base'
+import { type RouteEntry, supportsCosts } from '@base-kv/landscape'
 import {
   type Evidence,
   type Finding,

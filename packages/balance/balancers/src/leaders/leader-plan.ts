@@ -1,6 +1,6 @@
 /** The leader transfers of one evaluation. Each is chosen as if the earlier ones were done. */
-import type { RangeId, StoreId, Term } from '@base-kv/base/internal'
-import { type RouteEntry, storeOf } from '@base-kv/landscape/internal'
+import type { RangeId, StoreId, Term } from '@base-kv/base'
+import { type RouteEntry, storeOf } from '@base-kv/landscape'
 import {
   countText,
   durationText,

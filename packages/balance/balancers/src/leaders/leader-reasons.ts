@@ -1,5 +1,5 @@
 /** Says why the leaders that a plan does not move stay where they are. */
-import type { RouteEntry } from '@base-kv/landscape/internal'
+import type { RouteEntry } from '@base-kv/landscape'
 import { countText, type Finding, percentText } from '@base-kv/runtime/internal'
 import { leastOf } from '../least.ts'
 import { FLUCTUATING } from '../load/fluctuation.ts'

@@ -2,7 +2,7 @@
  * Recognizes ranges whose load comes and goes. Moving one to even out a small difference in counts looks harmless while
  * it is quiet, and unbalances its next busy phase.
  */
-import { LOAD_SCALES_MS } from '@base-kv/landscape/internal'
+import { LOAD_SCALES_MS } from '@base-kv/landscape'
 import { leaderWorkOf, type RangeUsage } from '@base-kv/runtime/internal'
 
 /** Two loads differ clearly if one exceeds this multiple of the other by this much. */

@@ -4,7 +4,7 @@
  * Every node observes every store, but a store's own record is gossiped and overrides the others. So all nodes wait equally
  * long, even one that has just started. For a store of an older release, the local observation stands.
  */
-import type { StoreId } from '@base-kv/base/internal'
+import type { StoreId } from '@base-kv/base'
 import type { Timestamps, View } from '@base-kv/runtime/internal'
 
 export interface Imbalance {

@@ -4,8 +4,8 @@
  * A plan weighs ranges by their mean load over one time scale. The gate checks a move against the other scales: the
  * imbalance must still be there, and counts as clear only if it also shows in the sustained load and over a longer time.
  */
-import type { StoreId } from '@base-kv/base/internal'
-import { LOAD_SCALES_MS } from '@base-kv/landscape/internal'
+import type { StoreId } from '@base-kv/base'
+import { LOAD_SCALES_MS } from '@base-kv/landscape'
 import { durationText, type Evidence, type LoadMeasure, type Timestamps, type View } from '@base-kv/runtime/internal'
 import type { Distribution } from '../placement/distribution.ts'
 import type { Problem } from '../eligible.ts'

@@ -6,8 +6,8 @@
  * each link: a leader and a follower that share a busy range. So more ranges and more leaders cost more for the same requests.
  * The weights are fitted to `npm run bench -- --suite scale`.
  */
-import type { StoreId } from '@base-kv/base/internal'
-import { supportsFewRanges } from '@base-kv/landscape/internal'
+import type { StoreId } from '@base-kv/base'
+import { supportsFewRanges } from '@base-kv/landscape'
 import {
   leaderWorkOf,
   type LoadMeasure,

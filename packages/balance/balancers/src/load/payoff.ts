@@ -5,7 +5,7 @@
  * is as long as the cause has lasted so far, less the time until the change takes effect. The cost is the requests that
  * the change holds up, and the data that it copies.
  */
-import { formatSize } from '@base-kv/base/internal'
+import { formatSize } from '@base-kv/base'
 import { durationText, type Finding } from '@base-kv/runtime/internal'
 
 const SECOND = 1_000

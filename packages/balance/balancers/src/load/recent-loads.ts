@@ -2,8 +2,8 @@
  * The load of each store during the last seconds. Nodes report at different moments, so load that changes on all of them
  * at once briefly looks like a gap between them. A real gap is in every one of these samples.
  */
-import type { StoreId } from '@base-kv/base/internal'
-import { HINT_WINDOW_MS } from '@base-kv/landscape/internal'
+import type { StoreId } from '@base-kv/base'
+import { HINT_WINDOW_MS } from '@base-kv/landscape'
 import type { Distribution } from '../placement/distribution.ts'
 
 /** Every node reports within this time. */

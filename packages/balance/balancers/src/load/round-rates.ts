@@ -1,6 +1,6 @@
 /** How many rounds per second the present requests need. That decides what a further range or leader costs (node-loads.ts). */
-import type { StoreId } from '@base-kv/base/internal'
-import { type Landscape, type StoreDescriptor, supportsFewRanges } from '@base-kv/landscape/internal'
+import type { StoreId } from '@base-kv/base'
+import { type Landscape, type StoreDescriptor, supportsFewRanges } from '@base-kv/landscape'
 import { type LoadMeasure, rangeUsage, rateOf } from '@base-kv/runtime/internal'
 import { loadOf, type NodeLoads } from './node-loads.ts'
 

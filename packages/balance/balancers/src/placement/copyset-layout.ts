@@ -4,7 +4,7 @@
  * The sets are derived from where the ranges are, so they need no state and no coordinator, and a set that is in use
  * outlasts changes among the other stores.
  */
-import type { StoreId } from '@base-kv/base/internal'
+import type { StoreId } from '@base-kv/base'
 import type { FailureDomains } from './failure-domains.ts'
 import { compareText, leastOf } from '../least.ts'
 

@@ -1,6 +1,6 @@
 /** Moves whole ranges to copysets: for machines and zones, for count and load, and to gather strays. */
-import type { StoreId } from '@base-kv/base/internal'
-import type { RouteEntry } from '@base-kv/landscape/internal'
+import type { StoreId } from '@base-kv/base'
+import type { RouteEntry } from '@base-kv/landscape'
 import type { Evidence } from '@base-kv/runtime/internal'
 import type { Copyset } from './copyset-layout.ts'
 import { copysetModes, type Copysets } from './copysets.ts'

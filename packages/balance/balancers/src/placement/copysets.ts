@@ -9,8 +9,8 @@
  * three times what it held, and its replacement would undo them. Nor may a cluster whose nodes call for unequal shares,
  * which the stores of one set cannot have.
  */
-import type { StoreId } from '@base-kv/base/internal'
-import { supportsPlacement } from '@base-kv/landscape/internal'
+import type { StoreId } from '@base-kv/base'
+import { supportsPlacement } from '@base-kv/landscape'
 import type { View } from '@base-kv/runtime/internal'
 import { type Copyset, CopysetLayout } from './copyset-layout.ts'
 import { evacuationProblem, isDecommissioning } from '../eligible.ts'

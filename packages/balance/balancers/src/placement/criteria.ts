@@ -2,7 +2,7 @@
  * The priorities of replica placement, highest first. The list decides which store gets a new voter, which moves for a lower
  * priority are forbidden, and which imbalance `balancer why` reports.
  */
-import type { RangeId, StoreId } from '@base-kv/base/internal'
+import type { RangeId, StoreId } from '@base-kv/base'
 import { FLUCTUATING, isNearlyEven } from '../load/fluctuation.ts'
 import { leastStore } from '../least.ts'
 import type { Members } from '../replicas/move-targets.ts'

@@ -6,7 +6,7 @@
  * only if it does not widen the gap between its stores, or keeps both well inside the band. So the priorities never undo
  * each other's moves, and noise within the band moves nothing.
  */
-import type { StoreId } from '@base-kv/base/internal'
+import type { StoreId } from '@base-kv/base'
 import { type Evidence, percentText } from '@base-kv/runtime/internal'
 
 export interface Quantity {

@@ -1,6 +1,6 @@
 /** Which stores fail together: those on one machine, and those in one zone. A store without either is on its own. */
-import type { StoreId } from '@base-kv/base/internal'
-import { MACHINE_ATTRIBUTE, type StoreDescriptor, supportsPlacement } from '@base-kv/landscape/internal'
+import type { StoreId } from '@base-kv/base'
+import { MACHINE_ATTRIBUTE, type StoreDescriptor, supportsPlacement } from '@base-kv/landscape'
 import type { Evidence } from '@base-kv/runtime/internal'
 import { leastOf } from '../least.ts'
 

@@ -1,5 +1,5 @@
 /** The moves of replicas, and the figures by which criteria.ts judges them. */
-import type { RangeId, StoreId } from '@base-kv/base/internal'
+import type { RangeId, StoreId } from '@base-kv/base'
 import type { Evidence, Headroom } from '@base-kv/runtime/internal'
 import type { Copysets } from './copysets.ts'
 import type { Distribution } from './distribution.ts'

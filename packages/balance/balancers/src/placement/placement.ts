@@ -2,7 +2,7 @@
  * The replicas, load and bytes of each store while a plan grows, and the choice of stores by the priorities in criteria.ts.
  * Planned moves count as executed.
  */
-import { compareEnds, compareKeys, compareStarts, type RangeId, type StoreId } from '@base-kv/base/internal'
+import { compareEnds, compareKeys, compareStarts, type RangeId, type StoreId } from '@base-kv/base'
 import {
   type EffectiveRoute,
   isNewerVersion,
@@ -12,7 +12,7 @@ import {
   type StoreDescriptor,
   supportsCosts,
   supportsHeadroom,
-} from '@base-kv/landscape/internal'
+} from '@base-kv/landscape'
 import {
   countText,
   type Evidence,

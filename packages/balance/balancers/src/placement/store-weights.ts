@@ -1,6 +1,6 @@
 /** The proportions in which stores share the data and the load: by the size of their disks, and the speed of their nodes. */
-import type { StoreId } from '@base-kv/base/internal'
-import { type Landscape, type StoreDescriptor, supportsHeadroom } from '@base-kv/landscape/internal'
+import type { StoreId } from '@base-kv/base'
+import { type Landscape, type StoreDescriptor, supportsHeadroom } from '@base-kv/landscape'
 
 /** A disk counts as equal to a smaller one up to this multiple of its size. */
 const SAME_SIZE_FACTOR = 1.2

@@ -2,8 +2,8 @@
  * Where the ranges that are moving will end up. A leader publishes the target of its change. If an election interrupts the
  * change, the target is remembered here, so that the next leader completes the move and its copies are not wasted.
  */
-import type { RangeId, StoreId } from '@base-kv/base/internal'
-import type { RangeDescriptor } from '@base-kv/landscape/internal'
+import type { RangeId, StoreId } from '@base-kv/base'
+import type { RangeDescriptor } from '@base-kv/landscape'
 import { rangeUsage, type View } from '@base-kv/runtime/internal'
 
 export interface Members {

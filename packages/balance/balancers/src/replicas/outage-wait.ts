@@ -3,8 +3,8 @@
  * the store returns. Unless an operator has set the rule, the wait therefore grows with the data.
  * A store that keeps returning and failing again uses up that wait.
  */
-import { formatSize, type StoreId } from '@base-kv/base/internal'
-import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
+import { formatSize, type StoreId } from '@base-kv/base'
+import { MACHINE_ATTRIBUTE } from '@base-kv/landscape'
 import { durationText, OUTAGE_MAX_MS, rangeUsage, type View } from '@base-kv/runtime/internal'
 
 /** A quarter of the time that a busy node needs to copy it. */

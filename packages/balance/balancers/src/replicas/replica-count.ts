@@ -2,7 +2,7 @@
  * Places replicas by the priorities in criteria.ts.
  * It first repairs ranges (replica-repair.ts), then rebalances the healthy ones (replica-rebalance.ts).
  */
-import type { RouteEntry } from '@base-kv/landscape/internal'
+import type { RouteEntry } from '@base-kv/landscape'
 import type { Balancer, Outcome, RuleSpec } from '@base-kv/runtime/internal'
 import { notNegative, oddFrom1, wholeFrom } from '@base-kv/runtime/internal'
 import { JOINING, joiningMs } from '../eligible.ts'

@@ -1,6 +1,6 @@
 /** The replica moves of one evaluation. Each is chosen as if the earlier ones were done, so they do not pile up on one store. */
-import type { RangeId, StoreId } from '@base-kv/base/internal'
-import type { RouteEntry, StoreDescriptor } from '@base-kv/landscape/internal'
+import type { RangeId, StoreId } from '@base-kv/base'
+import type { RouteEntry, StoreDescriptor } from '@base-kv/landscape'
 import { durationText, type Evidence, type Move, type View } from '@base-kv/runtime/internal'
 import { CoolDowns } from '../cool-downs.ts'
 import { Findings, isStable } from '../findings.ts'

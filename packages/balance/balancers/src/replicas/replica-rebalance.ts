@@ -5,8 +5,8 @@
  * evens out the load too, with the fewest copies. A single voter moves only if no move to a copyset helps.
  * Nothing moves only to even out bytes: while the disks have room, that would gain nothing.
  */
-import type { StoreId } from '@base-kv/base/internal'
-import { MACHINE_ATTRIBUTE, type RouteEntry } from '@base-kv/landscape/internal'
+import type { StoreId } from '@base-kv/base'
+import { MACHINE_ATTRIBUTE, type RouteEntry } from '@base-kv/landscape'
 import type { Finding } from '@base-kv/runtime/internal'
 import {
   evenCountsOnCopysets,

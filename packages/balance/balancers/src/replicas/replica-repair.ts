@@ -5,8 +5,8 @@
  * dropped without a replacement. A decommissioned voter is replaced at once, or dropped if no other store exists. No
  * change leaves a range with fewer healthy voters than it has now or than its target, whichever is less.
  */
-import type { StoreId } from '@base-kv/base/internal'
-import { type RangeDescriptor, type RouteEntry, supportsHeadroom } from '@base-kv/landscape/internal'
+import type { StoreId } from '@base-kv/base'
+import { type RangeDescriptor, type RouteEntry, supportsHeadroom } from '@base-kv/landscape'
 import { countText, durationText, type Evidence, mayHoldVersion } from '@base-kv/runtime/internal'
 import { capacityProblem, impairmentOf, isDecommissioning, replacementProblem, SILENT_MAX_MS } from '../eligible.ts'
 import type { Members } from './move-targets.ts'

@@ -2,8 +2,8 @@
  * Removes a member whose store is live but has no such replica, which the leader would otherwise probe forever.
  * Always on. replica-count.ts then adds a new replica, and also handles absent stores.
  */
-import type { RangeId, StoreId } from '@base-kv/base/internal'
-import { storeOf } from '@base-kv/landscape/internal'
+import type { RangeId, StoreId } from '@base-kv/base'
+import { storeOf } from '@base-kv/landscape'
 import {
   type Balancer,
   durationText,

@@ -1,5 +1,5 @@
 /** Resolves a range given by ID or by key. */
-import { compareEnds, compareStarts, findRangeId, isShortRangeId, KvError, shortRangeId } from '@base-kv/base/internal'
+import { compareEnds, compareStarts, findRangeId, isShortRangeId, KvError, shortRangeId } from '@base-kv/base'
 import { parseBytes } from '../bytes-text.ts'
 import type { KvClient } from '../client-calls.ts'
 import { routeAt, unserved } from '../routing/route-at.ts'

@@ -1,7 +1,7 @@
 /** Compaction on request. It is local to each store, so the request goes to every node and needs no leader. */
-import { KvError, parseRangeId, shortRangeId, toKvError } from '@base-kv/base/internal'
-import { findStore } from '@base-kv/landscape/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { KvError, parseRangeId, shortRangeId, toKvError } from '@base-kv/base'
+import { findStore } from '@base-kv/landscape'
+import { v1 } from '@base-kv/protocol'
 import { describeCluster } from './describe-cluster.ts'
 import { ProgressDeadline, type WorkListener } from './progress-deadline.ts'
 import type { Router } from '../routing/router.ts'

@@ -1,7 +1,7 @@
 /** Fetches current descriptors directly from every node, for display and management. */
-import { KvError, toKvError } from '@base-kv/base/internal'
-import type { Route } from '@base-kv/landscape/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import { KvError, toKvError } from '@base-kv/base'
+import type { Route } from '@base-kv/landscape'
+import type { v1 } from '@base-kv/protocol'
 import { checkRangeId } from '../arguments/check-arguments.ts'
 import { noNodeError } from '../connections/no-node-error.ts'
 import type { CallOptions } from '../options.ts'

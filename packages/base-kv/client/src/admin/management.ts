@@ -2,9 +2,9 @@
  * Range management calls, sent to the range leader. `TryLater` is retried until the deadline. A lost response is not,
  * because the change may have been made; use `describe` to check.
  */
-import { errorCodes, KvError, type KvErrorCode, shortRangeId, toKvError } from '@base-kv/base/internal'
-import { findStore, type Route, storeLabel, storeNames } from '@base-kv/landscape/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { errorCodes, KvError, type KvErrorCode, shortRangeId, toKvError } from '@base-kv/base'
+import { findStore, type Route, storeLabel, storeNames } from '@base-kv/landscape'
+import { v1 } from '@base-kv/protocol'
 import { checkRangeId } from '../arguments/check-arguments.ts'
 import { managementBackoff } from '../back-off.ts'
 import { coerceBound } from '../arguments/coerce-arguments.ts'

@@ -1,6 +1,6 @@
 /** The deadline of a management call. If the call copies, verifies or compacts data, the timeout can count from its last progress. */
-import { KvError, ProgressTimer } from '@base-kv/base/internal'
-import { type DataWork, dataWork } from '@base-kv/landscape/internal'
+import { KvError, ProgressTimer } from '@base-kv/base'
+import { type DataWork, dataWork } from '@base-kv/landscape'
 import { type ClusterDescription, describeCluster } from './describe-cluster.ts'
 import type { Node } from '../connections/node.ts'
 import type { Router } from '../routing/router.ts'

@@ -1,7 +1,7 @@
 /** Recovery from quorum loss. The request goes to the surviving replica's node, because there is no leader. */
-import { type Boundary, KvError, toKvError } from '@base-kv/base/internal'
-import { findStore } from '@base-kv/landscape/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { type Boundary, KvError, toKvError } from '@base-kv/base'
+import { findStore } from '@base-kv/landscape'
+import { v1 } from '@base-kv/protocol'
 import { managementBackoff } from '../back-off.ts'
 import { checkReply, type ExpectedVersion, inNodeNames, STORE, type Timed, wireVersion } from './management.ts'
 import { describeCluster } from './describe-cluster.ts'

@@ -1,7 +1,7 @@
 /** Refuses range changes that would wait for a node that answers, but does not sync or receive entries. */
-import { KvError } from '@base-kv/base/internal'
-import { voterImpairment } from '@base-kv/landscape/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import { KvError } from '@base-kv/base'
+import { voterImpairment } from '@base-kv/landscape'
+import type { v1 } from '@base-kv/protocol'
 import type { ClusterDescription } from './describe-cluster.ts'
 
 export class StalledMembers {

@@ -2,7 +2,7 @@
  * The options that each kind of call accepts. An unknown one is refused if ignoring it would give a wrong result, as it
  * does for `NX` or `EX`. Any other only causes a warning, because programs written for release 0.1.0 may pass it.
  */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { isSignal } from './check-arguments.ts'
 import { coerceTimeout, type FieldRules, reportUnknownFields, type UnknownField } from './coerce-arguments.ts'
 import { warnOnce } from './warn-once.ts'

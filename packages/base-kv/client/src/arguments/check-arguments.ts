@@ -1,6 +1,6 @@
 /** Run-time checks of arguments, for callers without a type checker. A wrong argument must never be read as a different request. */
 import { types } from 'node:util'
-import { KvError, nearest } from '@base-kv/base/internal'
+import { KvError, nearest } from '@base-kv/base'
 
 /**
  * @param name what the argument is called in the error

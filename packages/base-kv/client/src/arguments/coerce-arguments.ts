@@ -3,7 +3,7 @@
  * programs written for release 0.1.0 depend on this. Anything else is left to the checks in check-arguments.ts.
  */
 import { types } from 'node:util'
-import { KvError, type KvErrorCode, nearest } from '@base-kv/base/internal'
+import { KvError, type KvErrorCode, nearest } from '@base-kv/base'
 import { checkFlag, toBytes, typeName } from './check-arguments.ts'
 import { warnOnce } from './warn-once.ts'
 

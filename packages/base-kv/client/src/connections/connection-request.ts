@@ -1,4 +1,4 @@
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { clusterHint } from '../hints.ts'
 import type { Node } from './node.ts'
 import { Alarm, type Wheel } from '../routing/wheel.ts'

@@ -2,8 +2,8 @@
  * Keeps a client within one cluster. Endpoints can lead to two clusters, for example when a seed lost its disk and
  * bootstrapped again. The client chooses one epoch before its first operation and rejects all others until it is closed.
  */
-import { KvError } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import { KvError } from '@base-kv/base'
+import type { v1 } from '@base-kv/protocol'
 import type { Wheel } from '../routing/wheel.ts'
 
 /** How long the choice waits for silent endpoints when the nodes that answered could be a minority. */

@@ -3,8 +3,8 @@
  * further ones without a timeout or an error. So that other calls never wait in that queue, most long-lived streams use
  * connections of their own.
  */
-import { KvError, limits } from '@base-kv/base/internal'
-import type { RpcChannel } from '@base-kv/rpc/internal'
+import { KvError, limits } from '@base-kv/base'
+import type { RpcChannel } from '@base-kv/rpc'
 import { onAbort } from '../abort.ts'
 
 /** A quarter of the calls that a node allows on a new connection. Most clients thus need only one connection. */

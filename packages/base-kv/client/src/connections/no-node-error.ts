@@ -1,4 +1,4 @@
-import { dialReasons, type EndpointFailure, EndpointFailures, KvError } from '@base-kv/base/internal'
+import { dialReasons, type EndpointFailure, EndpointFailures, KvError } from '@base-kv/base'
 import { clusterHint } from '../hints.ts'
 
 /** Redialling cannot help: the peer is not a node, does not host the service, or rejects the credentials. */

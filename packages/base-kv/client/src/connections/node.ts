@@ -9,9 +9,9 @@
  * The channel detects an unresponsive connection (a paused process, a partition) by pinging while calls are in flight,
  * and ends the stream as for any other failure.
  */
-import { KvError, type Log, toKvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { type ClientBidi, type RpcChannel, tokenOptions } from '@base-kv/rpc/internal'
+import { KvError, type Log, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { type ClientBidi, type RpcChannel, tokenOptions } from '@base-kv/rpc'
 import { type EpochGuard, ForeignClusterError } from './epoch-guard.ts'
 import { StreamChannels } from './long-streams.ts'
 import { withTokenOutage } from './no-node-error.ts'

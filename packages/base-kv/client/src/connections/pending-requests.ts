@@ -1,5 +1,5 @@
 /** Holds requests while no node is connected. Keeps redialling, and fails them once waiting is pointless. */
-import type { KvError } from '@base-kv/base/internal'
+import type { KvError } from '@base-kv/base'
 import type { Node } from './node.ts'
 import { noNodeError, isPermanentRefusal } from './no-node-error.ts'
 import type { Operation } from '../routing/operation.ts'

@@ -2,9 +2,9 @@
  * One bidirectional stream to one node. Operations submitted in the same event-loop tick share a frame. Under
  * backpressure they stay queued here, where they can still be batched or rerouted.
  */
-import { KvError, assert, limits, toKvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { ClientBidi } from '@base-kv/rpc/internal'
+import { KvError, assert, limits, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { ClientBidi } from '@base-kv/rpc'
 import type { Operation } from '../routing/operation.ts'
 
 /** Bytes of operations in one frame; a single operation may be larger. */

@@ -2,7 +2,7 @@
  * Chooses the node for each call of a watch or lock wait. A node that is cut off from the cluster still answers the client,
  * and names no leader or a stale one, so the router alone would return to it for ever.
  */
-import type { Timers } from '@base-kv/base/internal'
+import type { Timers } from '@base-kv/base'
 import { onAbort } from '../abort.ts'
 import type { Node } from './node.ts'
 import type { Router } from '../routing/router.ts'

@@ -1,6 +1,6 @@
 /** Deletes by key and revision, so that a delayed request cannot delete what was written after the call returned. */
-import { KvError, limits, needsUpgrade, toKvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { KvError, limits, needsUpgrade, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import { cancelledWrite } from '../abort.ts'
 import { checkFields, checkFlag, checkObject } from '../arguments/check-arguments.ts'
 import type { CallOptions } from '../options.ts'

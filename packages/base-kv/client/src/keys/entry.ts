@@ -1,5 +1,5 @@
-import { needsUpgrade } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { needsUpgrade } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import type { Bytes } from '../options.ts'
 import { ownBytes } from './request.ts'
 

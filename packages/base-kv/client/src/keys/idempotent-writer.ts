@@ -1,7 +1,7 @@
 /** Writes whose request ID is given, so that any process can repeat them. It retries them through a failover. */
-import { isRetryableIfIdempotent, KvError, sleep, toKvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { type RpcChannel, type WriteId, writeOnce } from '@base-kv/rpc/internal'
+import { isRetryableIfIdempotent, KvError, sleep, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { type RpcChannel, type WriteId, writeOnce } from '@base-kv/rpc'
 import { backOffMs, operationBackoff } from '../back-off.ts'
 import type { KeyAt } from './entry.ts'
 import { decodeIncrement, explainOldNode, incrementRequest } from './increment.ts'

@@ -1,5 +1,5 @@
-import { KvError, needsUpgrade } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { KvError, needsUpgrade } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import type { Bytes, CallOptions } from '../options.ts'
 import { type Request, write } from './request.ts'
 import { incrementToWire } from '../transactions/txn.ts'

@@ -2,8 +2,8 @@
  * Validates and encodes requests at call time. Encoding copies the input, so callers may reuse their buffers while a
  * retry is pending.
  */
-import { KvError, limits } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { KvError, limits } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import { BATCH_DELETE_FIELDS, BATCH_OP_FIELDS, BATCH_PUT_FIELDS, CHANGE_FIELDS } from '../arguments/call-options.ts'
 import { checkObject, wrongType } from '../arguments/check-arguments.ts'
 import { coerceKey, coerceValue, reportUnknownFields } from '../arguments/coerce-arguments.ts'

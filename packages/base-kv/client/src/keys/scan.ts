@@ -10,8 +10,8 @@ import {
   prefixEnd,
   toKvError,
   wholeKeySpace,
-} from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+} from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import { abortable, cancelled } from '../abort.ts'
 import { SELECTOR } from '../arguments/call-options.ts'
 import { type KeyMetadata, metadataOf } from './entry.ts'

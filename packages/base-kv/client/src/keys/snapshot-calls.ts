@@ -1,6 +1,6 @@
 /** The requests about a snapshot, which they name by its ID. Any node serves them. */
-import { type Boundary, keyAfter, KvError, toKvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { type Boundary, keyAfter, KvError, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import { abortable, cancelled } from '../abort.ts'
 import type { CallOptions } from '../options.ts'
 import type { Router } from '../routing/router.ts'

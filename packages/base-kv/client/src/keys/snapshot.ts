@@ -1,5 +1,5 @@
 /** Snapshots: gets and scans of one instant, across ranges. */
-import { type Boundary, covers, keyAfter, KvError, limits, needsUpgrade, type Timers } from '@base-kv/base/internal'
+import { type Boundary, covers, keyAfter, KvError, limits, needsUpgrade, type Timers } from '@base-kv/base'
 import { onAbort } from '../abort.ts'
 import { checkCallOptions, checkFields, checkObject } from '../arguments/check-arguments.ts'
 import type { Entry } from './entry.ts'

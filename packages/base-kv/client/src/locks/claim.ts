@@ -5,7 +5,7 @@
  * therefore resolved by sending its request ID again, with a transaction that always fails. If the claim was applied, the
  * range returns the claim's result. Otherwise it records the failure, and a delayed copy of the claim has no effect.
  */
-import { type Clock, isRetryableIfIdempotent, retry, type Timers } from '@base-kv/base/internal'
+import { type Clock, isRetryableIfIdempotent, retry, type Timers } from '@base-kv/base'
 import { delay } from '../abort.ts'
 import type { KeyAt } from '../keys/entry.ts'
 import type { Operation } from '../routing/operation.ts'

@@ -1,5 +1,5 @@
 /** Leader election: the leader is the holder of a lock, and the lock's value says who that is. */
-import { toKvError } from '@base-kv/base/internal'
+import { toKvError } from '@base-kv/base'
 import { onAbort } from '../abort.ts'
 import { checkCallOptions, checkFields, wrongType } from '../arguments/check-arguments.ts'
 import type { Entry } from '../keys/entry.ts'

@@ -1,5 +1,5 @@
 /** Removes, in the background, the keys of leases and locks that no caller holds. Otherwise they would last a whole TTL. */
-import { type Clock, isRetryableIfIdempotent, retry, type Timers } from '@base-kv/base/internal'
+import { type Clock, isRetryableIfIdempotent, retry, type Timers } from '@base-kv/base'
 import { delay } from '../abort.ts'
 
 export interface RemovalDeps {

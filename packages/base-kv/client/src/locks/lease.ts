@@ -1,6 +1,6 @@
 /** Leases and locks. Both are a key with a TTL that its creator renews; a lock is one that others wait for. */
-import { isRetryableIfIdempotent, KvError, type Random, toKvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { isRetryableIfIdempotent, KvError, type Random, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import { abortable, cancelled, onAbort } from '../abort.ts'
 import { coerceCallOptions, RENEW_OPTIONS } from '../arguments/call-options.ts'
 import { checkCallOptions, checkFields, checkFlag } from '../arguments/check-arguments.ts'

@@ -1,6 +1,6 @@
 /** Waiting for a lock in the queue that its range's leader keeps. */
-import { isRetryableIfIdempotent, KvError, toKvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { isRetryableIfIdempotent, KvError, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import { abortable, cancelled, onAbort } from '../abort.ts'
 import { checkCallOptions } from '../arguments/check-arguments.ts'
 import { claim, type LeaseDeps, type Lock, type LockOptions } from './lease.ts'

@@ -2,8 +2,8 @@
  * Brings stale reads back to the first endpoint, where callers list their nearest node. The node is tested in the background,
  * so no read waits for one that is down, starting, lagging or slower than the node in use.
  */
-import { contains } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { contains } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import type { Node } from '../connections/node.ts'
 import type { Request } from '../keys/request.ts'
 import type { RouteTable } from './route-table.ts'

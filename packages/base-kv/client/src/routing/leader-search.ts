@@ -2,7 +2,7 @@
  * Looks for a new leader while a node leaves requests unanswered. A leader that is frozen or partitioned cannot name its
  * successor, so the client must ask the other nodes. A request moves only when they report one, never because it is slow.
  */
-import { assert } from '@base-kv/base/internal'
+import { assert } from '@base-kv/base'
 import type { Node } from '../connections/node.ts'
 import { Alarm, type Wheel } from './wheel.ts'
 

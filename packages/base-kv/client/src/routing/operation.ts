@@ -5,8 +5,8 @@
  * unknown outcome, a write is marked as a retry and keeps its sequence number so that the range can deduplicate it. It
  * can then no longer be reported as not applied.
  */
-import { isRetryableIfIdempotent, KvError, toKvError } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import { isRetryableIfIdempotent, KvError, toKvError } from '@base-kv/base'
+import type { v1 } from '@base-kv/protocol'
 import { readBackHint } from '../hints.ts'
 import type { Request } from '../keys/request.ts'
 import { Alarm } from './wheel.ts'

@@ -2,8 +2,8 @@
  * Spreads reads that every replica can answer over the replicas of their range. A node that answers late is avoided for a while,
  * and its reads are repeated at the leader, so a slow or partitioned follower delays few of them.
  */
-import type { Random } from '@base-kv/base/internal'
-import type { Route } from '@base-kv/landscape/internal'
+import type { Random } from '@base-kv/base'
+import type { Route } from '@base-kv/landscape'
 import type { AddressBook } from '../connections/address-book.ts'
 import type { Node } from '../connections/node.ts'
 import type { RouteTable } from './route-table.ts'

@@ -1,5 +1,5 @@
-import { contains, KvError, showBytesShort } from '@base-kv/base/internal'
-import type { Route } from '@base-kv/landscape/internal'
+import { contains, KvError, showBytesShort } from '@base-kv/base'
+import type { Route } from '@base-kv/landscape'
 
 /**
  * Every key belongs to a range, so a key without a route is an outage, not a wrong argument.

@@ -4,8 +4,8 @@
  * Reports conflict while ranges split, merge and move. Precedence goes to a confirmed epoch, then the larger high half
  * of `ver`, then the higher Raft term, then a known leader. A stale route only costs a hop, because nodes forward.
  */
-import { type Boundary, compareEnds, compareStarts } from '@base-kv/base/internal'
-import { layClaims, pieceOf, type RangeReport, type Route } from '@base-kv/landscape/internal'
+import { type Boundary, compareEnds, compareStarts } from '@base-kv/base'
+import { layClaims, pieceOf, type RangeReport, type Route } from '@base-kv/landscape'
 
 /** <0 when `a` is newer. A total order over reports of different ranges or contents. */
 export function compareReports(a: RangeReport, b: RangeReport): number {

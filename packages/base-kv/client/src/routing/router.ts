@@ -11,9 +11,9 @@ import {
   limits,
   type Random,
   withResolvers,
-} from '@base-kv/base/internal'
-import type { Route } from '@base-kv/landscape/internal'
-import { v1 } from '@base-kv/protocol/internal'
+} from '@base-kv/base'
+import type { Route } from '@base-kv/landscape'
+import { v1 } from '@base-kv/protocol'
 import { cancelled, cancelledWrite, onAbort } from '../abort.ts'
 import { AddressBook, type Introduction } from '../connections/address-book.ts'
 import { backOffMs, operationBackoff } from '../back-off.ts'

@@ -2,7 +2,7 @@
  * With many ranges, a client refreshes only the routes that it uses: unknown ones, and recently used ones, which can
  * change unnoticed because nodes forward operations.
  */
-import type { Route } from '@base-kv/landscape/internal'
+import type { Route } from '@base-kv/landscape'
 
 /** Keys per refresh. A key that does not fit is added again on its next use. */
 const keysMax = 256

@@ -9,7 +9,7 @@
  * After a process stall (suspend, debugger, long computation), timers run before pending I/O is read. The wheel then
  * waits briefly, or it would time out calls whose responses have already arrived.
  */
-import { type Clock, type Timers, assert } from '@base-kv/base/internal'
+import { type Clock, type Timers, assert } from '@base-kv/base'
 
 /** An entry of a wheel. It can be set in only one wheel, and only once at a time. */
 export abstract class Alarm {

@@ -1,5 +1,5 @@
-import type { RangeReport } from '@base-kv/landscape/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import type { RangeReport } from '@base-kv/landscape'
+import type { v1 } from '@base-kv/protocol'
 import { ownBytes } from '../keys/request.ts'
 
 /** The routing reports in a store's descriptor, without removed replicas. */

@@ -1,6 +1,6 @@
 /** Optimistic transactions: run a function, commit its writes if nothing that it read has changed, or else run it again. */
-import { contains, isRetryable, KvError, type Random, toKvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { contains, isRetryable, KvError, type Random, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import { delay } from '../abort.ts'
 import { checkCallOptions, checkFields, wrongType } from '../arguments/check-arguments.ts'
 import type { KeyAt } from '../keys/entry.ts'

@@ -1,7 +1,7 @@
 /** The `AwaitTurn` calls of one turn: one for each place, and one more for each further range of a span. */
 import { setMaxListeners } from 'node:events'
-import { contains, keyAfter, type Timers, toKvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { contains, keyAfter, type Timers, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import { abortable, onAbort } from '../abort.ts'
 import { reserveStream } from '../connections/long-streams.ts'
 import type { CallOptions } from '../options.ts'

@@ -2,8 +2,8 @@
  * Decides when and where a `transact` call queues for a turn. The queues only order callers: the checks of the commit are
  * what isolates them. docs/internals/transactions.md describes them.
  */
-import { contains, intersect, isRetryableIfIdempotent, limits, sameBytes } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import { contains, intersect, isRetryableIfIdempotent, limits, sameBytes } from '@base-kv/base'
+import type { v1 } from '@base-kv/protocol'
 import { cancelled } from '../abort.ts'
 import type { CallOptions } from '../options.ts'
 import { type Place, TurnCalls, type TurnDeps } from './turn-calls.ts'

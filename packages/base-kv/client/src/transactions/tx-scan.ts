@@ -1,5 +1,5 @@
 /** A scan inside `transact`. It overlays the attempt's writes on the stored keys, and records the part that was read. */
-import { type Boundary, compareKeys, contains, keyAfter, needsUpgrade } from '@base-kv/base/internal'
+import { type Boundary, compareKeys, contains, keyAfter, needsUpgrade } from '@base-kv/base'
 import { ownBytes } from '../keys/request.ts'
 import { isEmptySpan, type KeyValue, type Scan, type ScanRange, SHORT_SCAN_KEYS } from '../keys/scan.ts'
 import type { Seen, SeenKey } from './tx-span-checks.ts'

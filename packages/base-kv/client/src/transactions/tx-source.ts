@@ -2,7 +2,7 @@
  * Where an attempt of `transact` reads. Normally that is the current state. A function that only reads and keeps
  * conflicting gets the state of one instant instead, which needs no check.
  */
-import { covers } from '@base-kv/base/internal'
+import { covers } from '@base-kv/base'
 import type { Entry } from '../keys/entry.ts'
 import type { Bytes, CallOptions } from '../options.ts'
 import { intervalOf, type KeySpan, type KeyValue, type ScanRange } from '../keys/scan.ts'

@@ -1,5 +1,5 @@
 /** Turns the scans of an attempt into span checks that list each key once. */
-import { compareKeys, contains } from '@base-kv/base/internal'
+import { compareKeys, contains } from '@base-kv/base'
 import { idOf, joinSpans, type ReadSpan } from './tx-spans.ts'
 
 export interface SeenKey {

@@ -7,7 +7,7 @@ import {
   prefixEnd,
   sameBytes,
   showBytesShort,
-} from '@base-kv/base/internal'
+} from '@base-kv/base'
 import type { KeySpan } from '../keys/scan.ts'
 
 /** A span that is not empty. Like a node, it takes the smallest valid key for an open start. */

@@ -1,5 +1,5 @@
 /** One attempt of `transact`: it buffers writes, and records reads so that the commit can check them. */
-import { type KvError, limits } from '@base-kv/base/internal'
+import { type KvError, limits } from '@base-kv/base'
 import { checkFields, checkObject } from '../arguments/check-arguments.ts'
 import type { Entry } from '../keys/entry.ts'
 import type { IncrementOptions } from '../keys/increment.ts'

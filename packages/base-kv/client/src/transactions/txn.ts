@@ -1,6 +1,6 @@
 /** Validates and encodes transactions and renewals. A misspelled field is an error: it could drop a condition. */
-import { compareKeys, KvError, limits, needsUpgrade } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { compareKeys, KvError, limits, needsUpgrade } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import { checkFields, checkObject, wrongType } from '../arguments/check-arguments.ts'
 import { type Entry, entryOf, type KeyAt } from '../keys/entry.ts'
 import type { Bytes, CallOptions, Lifetime } from '../options.ts'

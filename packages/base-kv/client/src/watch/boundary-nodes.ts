@@ -1,6 +1,6 @@
 /** Finds a node for a watch with boundaries. A node before release 0.3.0 ignores the request for them. */
-import { KvError } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import { KvError } from '@base-kv/base'
+import type { v1 } from '@base-kv/protocol'
 import type { Node } from '../connections/node.ts'
 import type { Router } from '../routing/router.ts'
 

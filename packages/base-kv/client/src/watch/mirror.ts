@@ -8,7 +8,7 @@ import {
   sameBytes,
   toKvError,
   withResolvers,
-} from '@base-kv/base/internal'
+} from '@base-kv/base'
 import { checkCallOptions, checkFields, toBytes, wrongType } from '../arguments/check-arguments.ts'
 import type { Entry } from '../keys/entry.ts'
 import type { Bytes } from '../options.ts'

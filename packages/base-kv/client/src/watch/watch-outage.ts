@@ -1,6 +1,6 @@
 /** Follows the time for which a watch is not served: whether it may keep trying, and when the process must be warned. */
-import type { KvError } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import type { KvError } from '@base-kv/base'
+import type { v1 } from '@base-kv/protocol'
 import type { Router } from '../routing/router.ts'
 
 /** Long enough to correct an access file on every node. */

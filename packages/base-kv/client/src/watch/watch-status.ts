@@ -1,6 +1,6 @@
 /** Notifies the application when a watch disconnects and reconnects. */
-import { KvError } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import { KvError } from '@base-kv/base'
+import type { v1 } from '@base-kv/protocol'
 
 export type WatchStatus =
   { readonly connected: true; readonly reason?: undefined } | { readonly connected: false; readonly reason: KvError }

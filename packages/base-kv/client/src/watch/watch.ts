@@ -6,8 +6,8 @@ import {
   needsUpgrade,
   type Timers,
   toKvError,
-} from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+} from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import { abortable, cancelled, delay, onAbort } from '../abort.ts'
 import { BoundaryNodes, NoBoundaries } from './boundary-nodes.ts'
 import { checkCallOptions, checkFields, checkFlag, checkObject, wrongType } from '../arguments/check-arguments.ts'

@@ -2,8 +2,8 @@
  * Feeds committed entries to the state machine, answers the commands that this replica proposed, and notifies the store
  * of splits, merges and membership changes.
  */
-import { assert, killPoint, KvError, type LogIndex } from '@base-kv/base/internal'
-import { addedAt, type Config, configMembers, type Entry, EntryType, hasMember, isJoint } from '@base-kv/raft/internal'
+import { assert, killPoint, KvError, type LogIndex } from '@base-kv/base'
+import { addedAt, type Config, configMembers, type Entry, EntryType, hasMember, isJoint } from '@base-kv/raft'
 import { ApplyQueue } from './apply-queue.ts'
 import { ApplyReadAhead } from './apply-read-ahead.ts'
 import { firstKind, RangeCommand } from '../log/command-batch.ts'

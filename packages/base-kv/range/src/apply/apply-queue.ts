@@ -2,8 +2,8 @@
  * Committed entries that wait to be applied. Memory is bounded: if the state machine falls behind, further entries are
  * reread from the log, which is never compacted past the applied index.
  */
-import { limits, type LogIndex } from '@base-kv/base/internal'
-import type { Entry, LogReader } from '@base-kv/raft/internal'
+import { limits, type LogIndex } from '@base-kv/base'
+import type { Entry, LogReader } from '@base-kv/raft'
 
 export class ApplyQueue {
   readonly #log: LogReader

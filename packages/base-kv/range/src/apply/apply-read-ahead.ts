@@ -2,9 +2,9 @@
  * Loads what committed entries will read before they are applied. An entry is applied synchronously, so each of its reads from
  * the disk would block the node. Reading ahead changes no result, and replicas need not agree on it.
  */
-import { KvError } from '@base-kv/base/internal'
-import { type Entry, EntryType } from '@base-kv/raft/internal'
-import type { RangeData, ReadAhead } from '@base-kv/storage/internal'
+import { KvError } from '@base-kv/base'
+import { type Entry, EntryType } from '@base-kv/raft'
+import type { RangeData, ReadAhead } from '@base-kv/storage'
 import { decodeCommands, RangeCommand } from '../log/command-batch.ts'
 import type { ReplicaContext } from '../replica-context.ts'
 import type { ApplyQueue } from './apply-queue.ts'

@@ -11,9 +11,9 @@ import {
   limits,
   type Random,
   sameBytes,
-} from '@base-kv/base/internal'
-import { featureLevels, noLoad, type SplitHint, type SplitHintType } from '@base-kv/landscape/internal'
-import { type Key, keyBytes, type Pair, type ReleasedRangeData } from '@base-kv/storage/internal'
+} from '@base-kv/base'
+import { featureLevels, noLoad, type SplitHint, type SplitHintType } from '@base-kv/landscape'
+import { type Key, keyBytes, type Pair, type RangeData } from '@base-kv/storage'
 import type {
   CommitHook,
   Committed,
@@ -229,7 +229,7 @@ export class CoprocessorHost {
   }
 
   /** @throws KvError Corrupt */
-  absorb(right: () => ReleasedRangeData): void {
+  absorb(right: () => RangeData): void {
     const records = serviceRecords(right, () => assert(false, 'the records of a mergee are read-only'))
     this.#changeRecords(() => this.#coprocessor.absorb?.(records))
   }

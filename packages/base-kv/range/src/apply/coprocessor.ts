@@ -40,8 +40,8 @@
  * **Load.** Every access through a reader or writer counts towards the split hints (load-window.ts), unless the query
  * or command is background work.
  */
-import type { Boundary, KvError, LogIndex } from '@base-kv/base/internal'
-import type { Key, LateValue, PairMeta, RangeView, StoredValue } from '@base-kv/storage/internal'
+import type { Boundary, KvError, LogIndex } from '@base-kv/base'
+import type { Key, LateValue, PairMeta, RangeView, StoredValue } from '@base-kv/storage'
 
 /**
  * Replicated records of the service beside the pairs, from level 2 on. They are flushed with the pairs and travel in

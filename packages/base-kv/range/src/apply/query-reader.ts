@@ -1,6 +1,6 @@
 /** The reader that a coprocessor gets for one query, and the point reads that it shares with the writer. */
-import type { Boundary } from '@base-kv/base/internal'
-import { isPlain, type Key, type RangeData, type RangeView, type StoredValue } from '@base-kv/storage/internal'
+import type { Boundary } from '@base-kv/base'
+import { isPlain, type Key, type RangeData, type RangeView, type StoredValue } from '@base-kv/storage'
 import { changedMeanwhile } from '../refusals.ts'
 import type { RangeReader } from './coprocessor.ts'
 import type { LoadWindow } from '../load/load-window.ts'

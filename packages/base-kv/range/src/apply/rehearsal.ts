@@ -2,7 +2,7 @@
  * Finds the keys that a command will read, by running it on a writer that discards its writes. A key that is not loaded yet
  * appears absent, so a command whose reads depend on each other needs several runs.
  */
-import { type Key, keyText, type StoredValue, storedBytes } from '@base-kv/storage/internal'
+import { type Key, keyText, type StoredValue, storedBytes } from '@base-kv/storage'
 import type { Coprocessor, RangeReader, RangeWriter } from './coprocessor.ts'
 
 /**

@@ -4,7 +4,7 @@
  *   per request: client u16 (how manieth client of this page; of a new one 16 bytes of id follow), sequence u64,
  *   length of the answer u16 (0xffff: it was too long to be kept), answer; little-endian
  */
-import { assert, KvError, limits } from '@base-kv/base/internal'
+import { assert, KvError, limits } from '@base-kv/base'
 import { CLIENT_ID_BYTES, clientIdAt, type ClientId } from '../log/request-id.ts'
 import { readWide, writeWide } from '../format/uint53.ts'
 

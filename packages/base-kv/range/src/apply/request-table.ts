@@ -23,8 +23,8 @@
  * requires. Reading them all blocked a node for half a second when many ranges woke together, which deposed its
  * leaders.
  */
-import { assert, KvError, limits } from '@base-kv/base/internal'
-import type { LateValue, Pair, RangeData } from '@base-kv/storage/internal'
+import { assert, KvError, limits } from '@base-kv/base'
+import type { LateValue, Pair, RangeData } from '@base-kv/storage'
 import { otherFormat } from '../format/unsupported-format.ts'
 import { readRequests, RequestPage } from './request-page.ts'
 import type { ClientId, RequestId } from '../log/request-id.ts'

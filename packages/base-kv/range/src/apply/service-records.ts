@@ -1,5 +1,5 @@
 /** A service's records in the key space `local`, prefixed to keep them apart from the request table. */
-import { keyBytes, type Pair, type RangeData } from '@base-kv/storage/internal'
+import { keyBytes, type Pair, type RangeData } from '@base-kv/storage'
 import type { ServiceRecords } from './coprocessor.ts'
 
 const PREFIX = 's'

@@ -1,8 +1,8 @@
 /** The replicated state machine: applies log entries to a range's keys, metadata and deduplication table. */
-import { assert, covers, fail, KvError, limits, type LogIndex, type RangeId } from '@base-kv/base/internal'
-import { featureLevels } from '@base-kv/landscape/internal'
-import { type Entry, EntryType } from '@base-kv/raft/internal'
-import type { Applied, FoundRange, Pair, RangeData, Storage } from '@base-kv/storage/internal'
+import { assert, covers, fail, KvError, limits, type LogIndex, type RangeId } from '@base-kv/base'
+import { featureLevels } from '@base-kv/landscape'
+import { type Entry, EntryType } from '@base-kv/raft'
+import type { Applied, FoundRange, Pair, RangeData, Storage } from '@base-kv/storage'
 import { decodeCommands, RangeCommand } from '../log/command-batch.ts'
 import type { Coprocessor } from './coprocessor.ts'
 import type { MergePlan } from '../merge/merge-apply.ts'

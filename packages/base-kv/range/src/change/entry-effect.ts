@@ -1,6 +1,6 @@
 /** Predicts the replicated state after a logged entry, without applying it. */
-import { KvError, type RangeId } from '@base-kv/base/internal'
-import { type Entry, EntryType } from '@base-kv/raft/internal'
+import { KvError, type RangeId } from '@base-kv/base'
+import { type Entry, EntryType } from '@base-kv/raft'
 import { decodeCommands, RangeCommand } from '../log/command-batch.ts'
 import type { ReplicatedState } from '../range-state.ts'
 import { changeConfig, changeRange } from './range-change.ts'

@@ -14,9 +14,9 @@ import {
   type RangeId,
   shortRangeId,
   type Term,
-} from '@base-kv/base/internal'
-import { layClaims, type ReplicaDescriptor } from '@base-kv/landscape/internal'
-import { encodeConfig, type Entry, EntryType, type LogReader } from '@base-kv/raft/internal'
+} from '@base-kv/base'
+import { layClaims, type ReplicaDescriptor } from '@base-kv/landscape'
+import { encodeConfig, type Entry, EntryType, type LogReader } from '@base-kv/raft'
 import { commandBytes, encodeCommands, isControlEntry, RangeCommand } from '../log/command-batch.ts'
 import { entriesAfter } from '../merge/frozen-for.ts'
 import { encodeFreeze } from '../merge/merge-apply.ts'

@@ -1,7 +1,7 @@
 /** Applies range commands and configuration entries to the replicated state. Deterministic. */
-import { assert, KvError, logIndex, type RangeId, rangeIdToBytes } from '@base-kv/base/internal'
-import type { RangeVersion } from '@base-kv/landscape/internal'
-import { decodeConfig } from '@base-kv/raft/internal'
+import { assert, KvError, logIndex, type RangeId, rangeIdToBytes } from '@base-kv/base'
+import type { RangeVersion } from '@base-kv/landscape'
+import { decodeConfig } from '@base-kv/raft'
 import { RangeCommand } from '../log/command-batch.ts'
 import {
   cancelled,

@@ -1,5 +1,5 @@
 /** The command that ends an unsafe recovery (recovery-plan.ts): its body, and its effect on the replicated state. */
-import { featureLevels } from '@base-kv/landscape/internal'
+import { featureLevels } from '@base-kv/landscape'
 import type { ReplicatedState } from '../range-state.ts'
 
 /** Added to `ver.high`: more than the lost replicas could add by themselves. */

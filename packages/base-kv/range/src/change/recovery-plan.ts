@@ -21,8 +21,8 @@ import {
   storeId,
   type StoreId,
   term,
-} from '@base-kv/base/internal'
-import type { ReplicaDescriptor } from '@base-kv/landscape/internal'
+} from '@base-kv/base'
+import type { ReplicaDescriptor } from '@base-kv/landscape'
 import {
   canRenew,
   emptyConfig,
@@ -33,8 +33,8 @@ import {
   type LogReader,
   type Member,
   replicaIdOf,
-} from '@base-kv/raft/internal'
-import type { FoundRange, Renewal } from '@base-kv/storage/internal'
+} from '@base-kv/raft'
+import type { FoundRange, Renewal } from '@base-kv/storage'
 import { encodeCommands, firstKind, onlyBody, RangeCommand } from '../log/command-batch.ts'
 import { entriesAfter } from '../merge/frozen-for.ts'
 import { decodeState, type ReplicatedState } from '../range-state.ts'

@@ -25,8 +25,8 @@ import {
   shortRangeId,
   type Term,
   term,
-} from '@base-kv/base/internal'
-import { type RangeVersion, sameVersion } from '@base-kv/landscape/internal'
+} from '@base-kv/base'
+import { type RangeVersion, sameVersion } from '@base-kv/landscape'
 import {
   type Config,
   type Entry,
@@ -34,7 +34,7 @@ import {
   type HardState,
   type Member,
   type SnapshotMeta,
-} from '@base-kv/raft/internal'
+} from '@base-kv/raft'
 import { firstKind, RangeCommand } from '../log/command-batch.ts'
 import type { Coprocessor } from '../apply/coprocessor.ts'
 import type { ReplicatedState } from '../range-state.ts'

@@ -4,8 +4,8 @@
  *
  * Body: ver.high u32, ver.low u32, level u8, floor u64; little-endian.
  */
-import { KvError, type RangeId, shortRangeId } from '@base-kv/base/internal'
-import { LATEST_LEVEL, type RangeVersion, sameVersion } from '@base-kv/landscape/internal'
+import { KvError, type RangeId, shortRangeId } from '@base-kv/base'
+import { LATEST_LEVEL, type RangeVersion, sameVersion } from '@base-kv/landscape'
 import { otherFormat } from '../format/unsupported-format.ts'
 import type { ReplicatedState } from '../range-state.ts'
 import * as refuse from '../refusals.ts'

@@ -22,9 +22,9 @@ import {
   rangeReadTimeMaxMs,
   type StoreId,
   type Term,
-} from '@base-kv/base/internal'
-import { type Config, configMembers, type Entry, hasMember } from '@base-kv/raft/internal'
-import type { RangeView } from '@base-kv/storage/internal'
+} from '@base-kv/base'
+import { type Config, configMembers, type Entry, hasMember } from '@base-kv/raft'
+import type { RangeView } from '@base-kv/storage'
 import { onlyBody, RangeCommand } from '../log/command-batch.ts'
 import { placeFromBytes } from '../change/range-change.ts'
 import type { ReplicatedState } from '../range-state.ts'

@@ -1,7 +1,7 @@
 /** The verdict of a consistency check (replica-check.ts), and its encoding in the log. */
-import { KvError, type LogIndex, replicaId, storeIdFromBytes, storeIdToBytes } from '@base-kv/base/internal'
-import type { Config, Member } from '@base-kv/raft/internal'
-import type { Provenance } from '@base-kv/storage/internal'
+import { KvError, type LogIndex, replicaId, storeIdFromBytes, storeIdToBytes } from '@base-kv/base'
+import type { Config, Member } from '@base-kv/raft'
+import type { Provenance } from '@base-kv/storage'
 import { otherFormat } from '../format/unsupported-format.ts'
 import { readWide, writeWide } from '../format/uint53.ts'
 

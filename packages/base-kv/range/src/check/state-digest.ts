@@ -1,6 +1,6 @@
 /** Hashes a replica's applied state, which must be equal on all replicas at the same index. */
 import { createHash } from 'node:crypto'
-import { HAS_META, metaBytes, type Pace, type Pair, type RangeView, writeMeta } from '@base-kv/storage/internal'
+import { HAS_META, metaBytes, type Pace, type Pair, type RangeView, writeMeta } from '@base-kv/storage'
 
 /**
  * SHA-256 in hex of the replicated state, the user keys and the local records. `pace` is awaited with the size of each

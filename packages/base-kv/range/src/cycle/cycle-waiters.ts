@@ -1,5 +1,5 @@
 /** Tasks that wait for the next Ready cycle or tick of a replica. */
-import type { KvError } from '@base-kv/base/internal'
+import type { KvError } from '@base-kv/base'
 import type { ReplicaContext } from '../replica-context.ts'
 import type { Leadership } from './leadership.ts'
 

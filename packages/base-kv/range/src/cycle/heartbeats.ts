@@ -1,6 +1,6 @@
 /** The replica's side of the heartbeats that a store exchanges with each peer for all its ranges. */
-import type { StoreId, Term } from '@base-kv/base/internal'
-import { type Member, MessageType, type SharedHeartbeat } from '@base-kv/raft/internal'
+import type { StoreId, Term } from '@base-kv/base'
+import { type Member, MessageType, type SharedHeartbeat } from '@base-kv/raft'
 import type { ReplicaContext } from '../replica-context.ts'
 import type { Leadership } from './leadership.ts'
 

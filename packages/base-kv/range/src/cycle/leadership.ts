@@ -1,7 +1,7 @@
 /** Tracks the replica's Raft role and reacts when it gains or loses leadership. */
-import { assert } from '@base-kv/base/internal'
-import type { Failover } from '@base-kv/landscape/internal'
-import { MessageType, type StepDownReason } from '@base-kv/raft/internal'
+import { assert } from '@base-kv/base'
+import type { Failover } from '@base-kv/landscape'
+import { MessageType, type StepDownReason } from '@base-kv/raft'
 import type { ReplicaContext } from '../replica-context.ts'
 import { RangeCommand } from '../log/command-batch.ts'
 

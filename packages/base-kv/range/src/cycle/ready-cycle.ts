@@ -4,8 +4,8 @@
  *
  * Committed entries are applied in a second phase, so that the disk and the peers work in parallel with it.
  */
-import { killPoint, type StoreId } from '@base-kv/base/internal'
-import { EntryType, type Message, type Ready } from '@base-kv/raft/internal'
+import { killPoint, type StoreId } from '@base-kv/base'
+import { EntryType, type Message, type Ready } from '@base-kv/raft'
 import type { Applier } from '../apply/applier.ts'
 import { encodeCommands, isControlEntry } from '../log/command-batch.ts'
 import type { Leadership } from './leadership.ts'

@@ -2,7 +2,7 @@
  * Integers below 2^53 as eight little-endian bytes. Reading two 32-bit halves keeps small values as V8 small integers,
  * which need no allocation and are fast as map keys.
  */
-import { assert, KvError } from '@base-kv/base/internal'
+import { assert, KvError } from '@base-kv/base'
 
 const HALF = 2 ** 32
 

@@ -1,4 +1,4 @@
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 
 /** The error for stored or received data in another release's format. */
 export function otherFormat(what: string, found: number, read: number): KvError {

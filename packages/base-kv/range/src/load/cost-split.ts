@@ -2,9 +2,9 @@
  * Finds the split key that halves the cost of a range's commands and queries and separates the keys of the fewest requests.
  * It samples the requests of each load window twice: by cost, and by number.
  */
-import { compareKeys, limits, type Random, sameBytes } from '@base-kv/base/internal'
-import { HINT_WINDOW_MS, noLoad, type SplitHint } from '@base-kv/landscape/internal'
-import { type Key, keyBytes } from '@base-kv/storage/internal'
+import { compareKeys, limits, type Random, sameBytes } from '@base-kv/base'
+import { HINT_WINDOW_MS, noLoad, type SplitHint } from '@base-kv/landscape'
+import { type Key, keyBytes } from '@base-kv/storage'
 import type { RequestUsage } from './request-usage.ts'
 import { WeightedSample } from './weighted-sample.ts'
 

@@ -1,5 +1,5 @@
 /** Divides and adds the reports of load windows, for ranges that split or merge. */
-import { noLoad, type SplitLoad } from '@base-kv/landscape/internal'
+import { noLoad, type SplitLoad } from '@base-kv/landscape'
 
 /** A report, and the share of it that counts. */
 export type LoadPart = readonly [load: SplitLoad, share: number]

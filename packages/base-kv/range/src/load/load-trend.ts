@@ -1,5 +1,5 @@
 /** Turns the access counts of consecutive load windows into rates that balancers can act on. */
-import { HINT_WINDOW_MS } from '@base-kv/landscape/internal'
+import { HINT_WINDOW_MS } from '@base-kv/landscape'
 
 const WINDOW_SECONDS = HINT_WINDOW_MS / 1_000
 /** Load still counts as sustained with this many quiet seconds in two windows. */

@@ -8,9 +8,9 @@
  *
  * After a split or merge, a window continues as if the range had always had its new boundary. Only the sample restarts.
  */
-import { type Clock, compareKeys, limits, type Random } from '@base-kv/base/internal'
-import { HINT_WINDOW_MS, type SplitLoad } from '@base-kv/landscape/internal'
-import { type Key, keyBytes, keyText } from '@base-kv/storage/internal'
+import { type Clock, compareKeys, limits, type Random } from '@base-kv/base'
+import { HINT_WINDOW_MS, type SplitLoad } from '@base-kv/landscape'
+import { type Key, keyBytes, keyText } from '@base-kv/storage'
 import { summedLoad } from './load-parts.ts'
 import { LoadTrend } from './load-trend.ts'
 

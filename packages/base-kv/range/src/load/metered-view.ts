@@ -1,5 +1,5 @@
 /** A read view whose reads count as load. */
-import { getMany, type Key, type LoadingView, type RangeIterator, type RangeView } from '@base-kv/storage/internal'
+import { getMany, type Key, type LoadingView, type RangeIterator, type RangeView } from '@base-kv/storage'
 import type { LoadWindow } from './load-window.ts'
 import type { RequestUsage } from './request-usage.ts'
 

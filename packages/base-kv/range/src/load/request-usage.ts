@@ -1,6 +1,6 @@
 /** What one command or query costs, and the interval of keys that it needs. */
-import { type Boundary, compareKeys } from '@base-kv/base/internal'
-import type { Key } from '@base-kv/storage/internal'
+import { type Boundary, compareKeys } from '@base-kv/base'
+import type { Key } from '@base-kv/storage'
 
 /**
  * CPU time on a busy leader, relative to a get of a small value. docs/internals/performance.md has the measurements.

@@ -2,7 +2,7 @@
  * A bounded sample of a stream, in which an item appears in proportion to its weight. Draws are a Poisson process over the
  * cumulative weight, so an item that is not drawn costs one subtraction. A full sample drops every second item and halves the rate.
  */
-import type { Random } from '@base-kv/base/internal'
+import type { Random } from '@base-kv/base'
 
 const ITEMS_MAX = 256
 const RANDOM_BOUND = 2 ** 32

@@ -2,7 +2,7 @@
  * Tracks keys that are written atomically, so that load splits avoid separating them: across ranges, such a command is
  * slower, or refused at level 1. It remembers the spans of the last few minutes' commands, with overlapping ones joined.
  */
-import { compareKeys } from '@base-kv/base/internal'
+import { compareKeys } from '@base-kv/base'
 
 interface KeySpan {
   readonly first: Uint8Array

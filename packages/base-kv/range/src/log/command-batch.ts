@@ -5,8 +5,8 @@
  *   command      kind u8, flags u8 (1 has a request ID, 2 retry), length u32, optional request ID, body
  *   request ID   client's index in this entry u16, on first use its 16-byte ID, sequence u64, seen u64
  */
-import { assert, KvError } from '@base-kv/base/internal'
-import { type Entry, EntryType } from '@base-kv/raft/internal'
+import { assert, KvError } from '@base-kv/base'
+import { type Entry, EntryType } from '@base-kv/raft'
 import { otherFormat } from '../format/unsupported-format.ts'
 import { CLIENT_ID_BYTES, clientIdAt, type ClientId, type RequestId } from './request-id.ts'
 import { readWideFrom, writeWideTo } from '../format/uint53.ts'

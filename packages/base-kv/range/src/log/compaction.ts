@@ -3,9 +3,9 @@
  * also keeps the entries that a lagging follower needs, since replaying them is cheaper than a snapshot. Followers keep
  * what the leader keeps, because any of them may lead next.
  */
-import { type LogIndex, logIndex, type RangeId } from '@base-kv/base/internal'
-import type { RaftMachine, RaftStatus, ReleasedRaftMachine } from '@base-kv/raft/internal'
-import type { ReleasedStorage } from '@base-kv/storage/internal'
+import { type LogIndex, logIndex, type RangeId } from '@base-kv/base'
+import type { RaftMachine, RaftStatus, ReleasedRaftMachine } from '@base-kv/raft'
+import type { Storage } from '@base-kv/storage'
 import { logBytesMaxOf, logBytesSoftOf } from './log-budget.ts'
 
 export interface CompactionOptions {
@@ -63,7 +63,7 @@ export function compactLog(
   options: CompactionOptions,
   of: {
     readonly raft: Partial<ReleasedRaftMachine> & Pick<RaftMachine, 'lastIndex' | 'status' | 'compact'>
-    readonly storage: ReleasedStorage
+    readonly storage: Storage
     readonly nowMs: number
     readonly dataBytes?: number
     readonly pulledIndex: LogIndex | null

@@ -1,4 +1,4 @@
-import { limits } from '@base-kv/base/internal'
+import { limits } from '@base-kv/base'
 
 /**
  * Log budget shared by all ranges of a store, since start-up reads every log and LevelDB rewrites the live entries

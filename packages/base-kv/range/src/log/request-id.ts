@@ -2,7 +2,7 @@
  * A request ID identifies a write by client and sequence number, so that the range can deduplicate retries. A write without one
  * is never retried after an unknown outcome.
  */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 
 declare const brand: unique symbol
 

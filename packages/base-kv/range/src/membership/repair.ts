@@ -6,8 +6,8 @@
  * promoted. The group is one member short in between, so the pending repair is replicated for the next leader to
  * finish.
  */
-import { KvError, type StoreId, storeIdFromBytes, storeIdToBytes } from '@base-kv/base/internal'
-import type { Config, Member, RaftStatus } from '@base-kv/raft/internal'
+import { KvError, type StoreId, storeIdFromBytes, storeIdToBytes } from '@base-kv/base'
+import type { Config, Member, RaftStatus } from '@base-kv/raft'
 
 export interface PendingRepair {
   readonly store: StoreId

@@ -5,9 +5,9 @@
  * The task runs on the leader and fails with TryLater if leadership moves. Each step is a committed configuration, so
  * an interrupted change leaves a working group. A leader that the target leaves out leads until that is committed.
  */
-import { KvError, rangeReadTimeMaxMs, type StoreId } from '@base-kv/base/internal'
-import { storeLabel } from '@base-kv/landscape/internal'
-import type { ChangeResult, Member, RaftStatus } from '@base-kv/raft/internal'
+import { KvError, rangeReadTimeMaxMs, type StoreId } from '@base-kv/base'
+import { storeLabel } from '@base-kv/landscape'
+import type { ChangeResult, Member, RaftStatus } from '@base-kv/raft'
 import type { SendProgress } from '../snapshot/snapshots-out.ts'
 
 export interface ReplicaTarget {

@@ -2,8 +2,8 @@
  * Finds the merge for which a replica is frozen, or will be. A merge commits only once every mergee replica has logged
  * the freeze, but a lagging one may not have applied it. It must still be kept for the local merger to absorb.
  */
-import { KvError, limits, type LogIndex } from '@base-kv/base/internal'
-import { type Entry, EntryType, type LogReader } from '@base-kv/raft/internal'
+import { KvError, limits, type LogIndex } from '@base-kv/base'
+import { type Entry, EntryType, type LogReader } from '@base-kv/raft'
 import { firstKind, onlyBody, RangeCommand } from '../log/command-batch.ts'
 import { decodeFreeze } from './merge-apply.ts'
 import type { MergeeTask } from './merge-task.ts'

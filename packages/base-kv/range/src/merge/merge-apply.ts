@@ -20,9 +20,9 @@ import {
   rangeIdFromBytes,
   rangeIdToBytes,
   type Term,
-} from '@base-kv/base/internal'
-import { type RangeVersion, sameVersion } from '@base-kv/landscape/internal'
-import { type Entry, EntryType } from '@base-kv/raft/internal'
+} from '@base-kv/base'
+import { type RangeVersion, sameVersion } from '@base-kv/landscape'
+import { type Entry, EntryType } from '@base-kv/raft'
 import { firstKind, onlyBody, RangeCommand } from '../log/command-batch.ts'
 import type { MergeeTask, MergerTask, Place } from './merge-task.ts'
 import type { ReplicatedState } from '../range-state.ts'

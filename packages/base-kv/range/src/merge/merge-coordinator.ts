@@ -3,9 +3,9 @@
  * replicated state alone (merge-apply.ts), so a new leader can resume. This class only remembers what it has sent and
  * proposed. Messages are resent until answered and may arrive twice.
  */
-import { KvError, type LogIndex, type RangeId, type StoreId } from '@base-kv/base/internal'
-import { type RangeVersion, sameVersion } from '@base-kv/landscape/internal'
-import { configMembers } from '@base-kv/raft/internal'
+import { KvError, type LogIndex, type RangeId, type StoreId } from '@base-kv/base'
+import { type RangeVersion, sameVersion } from '@base-kv/landscape'
+import { configMembers } from '@base-kv/raft'
 import { RangeCommand } from '../log/command-batch.ts'
 import {
   encodeCancel,

@@ -11,8 +11,8 @@ import {
   rangeIdToBytes,
   type LogIndex,
   type Term,
-} from '@base-kv/base/internal'
-import type { RangeVersion } from '@base-kv/landscape/internal'
+} from '@base-kv/base'
+import type { RangeVersion } from '@base-kv/landscape'
 import type { Place } from './merge-task.ts'
 import { readWide, writeWide } from '../format/uint53.ts'
 

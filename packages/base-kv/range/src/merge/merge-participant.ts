@@ -1,6 +1,6 @@
 /** What the store asks of the two local replicas in a merge, whether or not they lead. */
-import { type LogIndex, logIndex, type StoreId } from '@base-kv/base/internal'
-import type { Pair } from '@base-kv/storage/internal'
+import { type LogIndex, logIndex, type StoreId } from '@base-kv/base'
+import type { Pair } from '@base-kv/storage'
 import type { CoprocessorHost } from '../apply/coprocessor-host.ts'
 import type { ReplicaContext } from '../replica-context.ts'
 import { frozenFor, type MergeName } from './frozen-for.ts'

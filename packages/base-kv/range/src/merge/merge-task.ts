@@ -11,8 +11,8 @@ import {
   rangeIdFromBytes,
   rangeIdToBytes,
   type Term,
-} from '@base-kv/base/internal'
-import type { RangeVersion } from '@base-kv/landscape/internal'
+} from '@base-kv/base'
+import type { RangeVersion } from '@base-kv/landscape'
 import { readWide, writeWide } from '../format/uint53.ts'
 
 /** A log position, which identifies one entry. */

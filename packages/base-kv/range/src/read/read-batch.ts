@@ -1,6 +1,6 @@
 /** Linearizable reads of one range whose leadership check the store sends, together with those of its other ranges. */
-import type { RangeId, Term } from '@base-kv/base/internal'
-import type { Member } from '@base-kv/raft/internal'
+import type { RangeId, Term } from '@base-kv/base'
+import type { Member } from '@base-kv/raft'
 
 /** The store must settle each batch once: with a call of `confirm` that returns true, or with `fallBack`. */
 export interface ReadBatch {

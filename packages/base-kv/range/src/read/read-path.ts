@@ -1,8 +1,8 @@
 /**
  * The read path: admits stale, lease and linearizable (ReadIndex) reads, and runs them when the state is fresh enough.
  */
-import { KvError, type LogIndex, type Term } from '@base-kv/base/internal'
-import type { Member, Ready } from '@base-kv/raft/internal'
+import { KvError, type LogIndex, type Term } from '@base-kv/base'
+import type { Member, Ready } from '@base-kv/raft'
 import type { Leadership } from '../cycle/leadership.ts'
 import type { ReadBatch } from './read-batch.ts'
 import { Reads, type ReadCallback } from './read-queue.ts'

@@ -2,7 +2,7 @@
  * Pending reads. They wait first for a quorum to confirm the leader, in the store's leadership check or in the range's
  * own ReadIndex round, and then for the state machine to apply the confirmed index.
  */
-import { KvError, limits, type LogIndex, PendingMap } from '@base-kv/base/internal'
+import { KvError, limits, type LogIndex, PendingMap } from '@base-kv/base'
 import { complete } from '../write/proposals.ts'
 
 /** Called once: with an error, or with null when the state is fresh enough to answer. */

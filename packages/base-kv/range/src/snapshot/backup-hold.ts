@@ -2,8 +2,8 @@
  * One leader's part in a backup or a read snapshot: pin a view of the applied state, then prove that it is still current.
  * Pausing proposals only lets that proof succeed under load. Correctness does not depend on the pause.
  */
-import { KvError, type LogIndex, shortRangeId, type Term } from '@base-kv/base/internal'
-import type { RangeView } from '@base-kv/storage/internal'
+import { KvError, type LogIndex, shortRangeId, type Term } from '@base-kv/base'
+import type { RangeView } from '@base-kv/storage'
 import type { Coprocessor } from '../apply/coprocessor.ts'
 import type { ReplicatedState } from '../range-state.ts'
 import * as refuse from '../refusals.ts'

@@ -1,5 +1,5 @@
 /** Measures how much of a snapshot has arrived, and how fast, for the replica's statistics. */
-import type { RangeStatistics } from '@base-kv/landscape/internal'
+import type { RangeStatistics } from '@base-kv/landscape'
 
 /** Shorter copies are not reported. */
 const REPORTED_AFTER_MS = 1_000

@@ -2,7 +2,7 @@
  * The leader's record of the snapshots that other replicas are sending. It treats them like its own: it keeps the log after
  * them, and a membership change waits while they advance.
  */
-import type { LogIndex, StoreId } from '@base-kv/base/internal'
+import type { LogIndex, StoreId } from '@base-kv/base'
 import { lowest, type SendProgress } from './snapshots-out.ts'
 
 /** A report that is not repeated for this long no longer holds the log. A receiver waits as long for a silent sender. */

@@ -1,7 +1,7 @@
 /** Connects snapshot transfers in both directions to the replica's state machine and Raft core. */
-import { type Boundary, KvError, type Log, type LogIndex, shortRangeId, type StoreId } from '@base-kv/base/internal'
-import { addedAt, type Member, type RaftStatus, type SnapshotMeta } from '@base-kv/raft/internal'
-import type { Storage } from '@base-kv/storage/internal'
+import { type Boundary, KvError, type Log, type LogIndex, shortRangeId, type StoreId } from '@base-kv/base'
+import { addedAt, type Member, type RaftStatus, type SnapshotMeta } from '@base-kv/raft'
+import type { Storage } from '@base-kv/storage'
 import type { Applier } from '../apply/applier.ts'
 import { commitReshapes } from '../change/logged-reshapes.ts'
 import { logBytesMaxOf } from '../log/log-budget.ts'

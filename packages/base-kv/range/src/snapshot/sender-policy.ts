@@ -2,8 +2,8 @@
  * Decides from which replica a snapshot is pulled, and when to leave a silent one. The receiver follows the leader's preference,
  * stays with a sender whose partial copy it has, and turns to the leader once another source has failed.
  */
-import { assert, type StoreId } from '@base-kv/base/internal'
-import { type Member, sameMember } from '@base-kv/raft/internal'
+import { assert, type StoreId } from '@base-kv/base'
+import { type Member, sameMember } from '@base-kv/raft'
 
 /** How long a source may refuse or be unreachable. It may have yet to flush a split or a merge. */
 const FAILING_MS_MAX = 3_000

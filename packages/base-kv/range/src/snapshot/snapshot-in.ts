@@ -17,10 +17,10 @@ import {
   type RangeId,
   sameBytes,
   type StoreId,
-} from '@base-kv/base/internal'
-import type { RangeStatistics } from '@base-kv/landscape/internal'
-import { type Member, sameMember, type SnapshotMeta } from '@base-kv/raft/internal'
-import { type SnapshotLoad, type Storage, unknownProvenance } from '@base-kv/storage/internal'
+} from '@base-kv/base'
+import type { RangeStatistics } from '@base-kv/landscape'
+import { type Member, sameMember, type SnapshotMeta } from '@base-kv/raft'
+import { type SnapshotLoad, type Storage, unknownProvenance } from '@base-kv/storage'
 import { hasReserve } from '../disk-reserve.ts'
 import type { Install } from '../replica-host.ts'
 import { decodeState, type ReplicatedState } from '../range-state.ts'

@@ -3,9 +3,9 @@
  * of one membership change in two steps. One of them gets its copy from a voter, and then serves the others, so that the
  * nodes which commit the range's writes send the data once.
  */
-import { logIndex, type StoreId } from '@base-kv/base/internal'
-import { featureLevels } from '@base-kv/landscape/internal'
-import { type Member, type Message, MessageType, type RaftStatus } from '@base-kv/raft/internal'
+import { logIndex, type StoreId } from '@base-kv/base'
+import { featureLevels } from '@base-kv/landscape'
+import { type Member, type Message, MessageType, type RaftStatus } from '@base-kv/raft'
 import type { ReplicatedState } from '../range-state.ts'
 import type { ReplicaContext } from '../replica-context.ts'
 import type { SourceCandidate } from '../replica-host.ts'

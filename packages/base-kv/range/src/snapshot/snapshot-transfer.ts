@@ -2,9 +2,9 @@
  * Snapshots are pulled: the leader offers an index, the follower requests it or a later one, and the leader or another
  * replica streams a read view of its applied state. The transport verifies the chunks, and snapshot-in.ts installs them.
  */
-import { keyAfter, limits, type LogIndex } from '@base-kv/base/internal'
-import type { SnapshotMeta } from '@base-kv/raft/internal'
-import type { KeySpace, LoadPosition, Pair, Provenance, RangeView } from '@base-kv/storage/internal'
+import { keyAfter, limits, type LogIndex } from '@base-kv/base'
+import type { SnapshotMeta } from '@base-kv/raft'
+import type { KeySpace, LoadPosition, Pair, Provenance, RangeView } from '@base-kv/storage'
 import { encodeState, type ReplicatedState } from '../range-state.ts'
 
 export interface SnapshotRequest {

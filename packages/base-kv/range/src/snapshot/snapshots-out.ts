@@ -5,8 +5,8 @@
  * A view outlives an interrupted reader, so that a pull can resume. It is closed when it is fully read, when a read
  * fails, when it makes no progress, or when it is idle and another view or log compaction needs it released.
  */
-import { compareKeys, type HostId, KvError, type LogIndex, rangeReadTimeMaxMs } from '@base-kv/base/internal'
-import type { KeySpace, Provenance, RangeView } from '@base-kv/storage/internal'
+import { compareKeys, type HostId, KvError, type LogIndex, rangeReadTimeMaxMs } from '@base-kv/base'
+import type { KeySpace, Provenance, RangeView } from '@base-kv/storage'
 import type { ReplicatedState } from '../range-state.ts'
 import { sendSnapshot, type SnapshotPairs, type SnapshotPart, type SnapshotRequest } from './snapshot-transfer.ts'
 

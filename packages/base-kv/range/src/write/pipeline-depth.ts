@@ -3,8 +3,8 @@
  * holds. On a LAN, commands therefore wait for the previous entry and share the next. On a long link that wait would add up to a
  * round trip to every write.
  */
-import type { StoreId } from '@base-kv/base/internal'
-import type { Member } from '@base-kv/raft/internal'
+import type { StoreId } from '@base-kv/base'
+import type { Member } from '@base-kv/raft'
 
 /** Each such part of the round trip allows one more entry. */
 const ROUND_TRIP_PER_ENTRY_MS = 5

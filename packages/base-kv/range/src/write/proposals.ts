@@ -8,7 +8,7 @@
  *
  * A queue that holds only deferred commands appears empty, so they are proposed with the next command or after `markUrgent`.
  */
-import { assert, KvError, limits, type LogIndex, type Term } from '@base-kv/base/internal'
+import { assert, KvError, limits, type LogIndex, type Term } from '@base-kv/base'
 import { type Command, commandBytes, needsOwnEntry } from '../log/command-batch.ts'
 import { throwUncaught } from '../throw-uncaught.ts'
 

@@ -1,5 +1,5 @@
 /** One range's applied state. Puts go to the write buffer; reads check it before the engine. */
-import { assert, type Boundary, fail, type LogIndex, type RangeId, type ReplicaId } from '@base-kv/base/internal'
+import { assert, type Boundary, fail, type LogIndex, type RangeId, type ReplicaId } from '@base-kv/base'
 import { slotKey, slotRange } from './data-keys.ts'
 import { type Memtable, SlotBuffer } from './memtable.ts'
 import { keyText } from './key-text.ts'

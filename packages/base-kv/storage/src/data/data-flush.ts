@@ -2,7 +2,7 @@
  * The only writer of the `data` database. A flush is one synced batch with the oldest memtables, the records of the
  * ranges that changed in them, and any queued extra writes (snapshot chunks, installs and deletes).
  */
-import { assert, type Clock, killPoint, type Timers } from '@base-kv/base/internal'
+import { assert, type Clock, killPoint, type Timers } from '@base-kv/base'
 import type { BatchNumber } from '../batch-number.ts'
 import { dataKeys } from './data-keys.ts'
 import type { Memtable, ExtraWrite } from './memtable.ts'

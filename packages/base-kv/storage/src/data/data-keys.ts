@@ -7,7 +7,7 @@
  *   b <range> <part>   a bucket or the header of the range's size sample
  *   s <slot> <key>   one pair; the slot (8 bytes, never reused) belongs to user or local keys of one or more ranges
  */
-import { rangeIdToBytes, type RangeId } from '@base-kv/base/internal'
+import { rangeIdToBytes, type RangeId } from '@base-kv/base'
 import { writeU64 } from '../byte-codec.ts'
 import type { Key } from './data-port.ts'
 

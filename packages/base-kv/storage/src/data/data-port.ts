@@ -1,5 +1,5 @@
 /** The applied state of all ranges of one store. The rules in ports.ts apply. */
-import type { Boundary, LogIndex, RangeId, Term } from '@base-kv/base/internal'
+import type { Boundary, LogIndex, RangeId, Term } from '@base-kv/base'
 import type { Pace, Pair, PairMeta, Step } from '../engine.ts'
 import type { StoredValue } from './pair-meta.ts'
 import type { Provenance } from './provenance.ts'

@@ -1,5 +1,5 @@
 /** Reads database `data` at start: the range records, their size samples, and which slots have pairs. */
-import { KvError, rangeIdFromBytes, type RangeId, type ReplicaId } from '@base-kv/base/internal'
+import { KvError, rangeIdFromBytes, type RangeId, type ReplicaId } from '@base-kv/base'
 import { dataKeys } from './data-keys.ts'
 import type { FoundData } from './data-store.ts'
 import { pairs } from '../log/log-recovery.ts'

@@ -11,7 +11,7 @@ import {
   type LogIndex,
   type RangeId,
   type ReplicaId,
-} from '@base-kv/base/internal'
+} from '@base-kv/base'
 import { BufferedRange } from './buffered-range.ts'
 import { DataFlush, type DataFlushDeps } from './data-flush.ts'
 import { dataKeys } from './data-keys.ts'

@@ -5,7 +5,7 @@
  *
  * A memtable has one Map per slot, so a put costs one `set`. Keys are sorted once, when the first iterator needs them.
  */
-import type { RangeId } from '@base-kv/base/internal'
+import type { RangeId } from '@base-kv/base'
 import type { EngineBatch } from '../engine.ts'
 import type { LateValue } from './data-port.ts'
 import type { StoredValue } from './pair-meta.ts'

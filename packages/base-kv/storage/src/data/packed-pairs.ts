@@ -1,5 +1,5 @@
 /** Pairs in transit: key length (u32, little-endian), key, value length, value, and the metadata trailer if there is one. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { asBuffer } from '../byte-codec.ts'
 import type { Pair } from '../engine.ts'
 import { HAS_META, metaBytes, readVersioned, toPair, writeMeta } from './pair-meta.ts'

@@ -1,5 +1,5 @@
 /** Values with metadata: their form in memory, and the trailer that follows the value on disk, in snapshots and in digests. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { asBuffer } from '../byte-codec.ts'
 import type { Pair, PairMeta } from '../engine.ts'
 

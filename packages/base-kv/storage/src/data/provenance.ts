@@ -3,7 +3,7 @@
  * first. Damage on any of them may have been copied into the replica, so two replicas are independent witnesses only if they
  * have no store in common. It is local to the replica and is never replicated.
  */
-import { type StoreId, storeIdFromBytes, storeIdToBytes } from '@base-kv/base/internal'
+import { type StoreId, storeIdFromBytes, storeIdToBytes } from '@base-kv/base'
 
 export type Provenance = readonly StoreId[]
 

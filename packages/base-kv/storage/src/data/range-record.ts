@@ -1,5 +1,5 @@
 /** The range record: applied position, state, boundary and segments. It is written in the same batch as the data. */
-import { logIndex, replicaId, term, type Boundary, type RangeId, type ReplicaId } from '@base-kv/base/internal'
+import { logIndex, replicaId, term, type Boundary, type RangeId, type ReplicaId } from '@base-kv/base'
 import { ByteWriter, decodeRecord, encodeRecord, type ByteReader } from '../byte-codec.ts'
 import { dataKeys } from './data-keys.ts'
 import type { RangeRecord } from './data-port.ts'

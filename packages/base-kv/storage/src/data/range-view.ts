@@ -1,5 +1,5 @@
 /** A range as it was at one moment: a view of the engine, and the sealed memtables that were unflushed or being flushed then. */
-import { assert, compareKeys, contains, intersect, limits } from '@base-kv/base/internal'
+import { assert, compareKeys, contains, intersect, limits } from '@base-kv/base'
 import { slotKey } from './data-keys.ts'
 import { newestChange, type Memtable } from './memtable.ts'
 import { keyBytes, keyText } from './key-text.ts'

@@ -5,7 +5,7 @@
  * sample may be newer than that record, which is harmless because the entries in between are applied again. Earlier
  * releases ignore these keys. Their writes advance the record alone, so the header no longer matches and the sample is dropped.
  */
-import { type Boundary, KvError, type RangeId, rangeIdFromBytes, sameBoundary } from '@base-kv/base/internal'
+import { type Boundary, KvError, type RangeId, rangeIdFromBytes, sameBoundary } from '@base-kv/base'
 import { ByteWriter, decodeRecord, encodeRecord } from '../byte-codec.ts'
 import type { EngineBatch, Pair } from '../engine.ts'
 import { dataKeys } from './data-keys.ts'

@@ -6,7 +6,7 @@
  * with the updated segment list. Readers and writers never wait, a crash leaves a prefix moved, and a split, merge or
  * snapshot invalidates only the current page.
  */
-import { compareStarts, keyAfter, type LogFields, type RangeId, sleep, type Timers } from '@base-kv/base/internal'
+import { compareStarts, keyAfter, type LogFields, type RangeId, sleep, type Timers } from '@base-kv/base'
 import type { BufferedRange } from './buffered-range.ts'
 import type { DataFlush } from './data-flush.ts'
 import type { Slots } from './slots.ts'

@@ -2,7 +2,7 @@
  * Locates a range's user keys: an ordered list of (boundary, slot). A split divides the list and a merge joins two, so
  * no pair moves.
  */
-import { assert, compareEnds, compareKeys, compareStarts, intersect, type Boundary } from '@base-kv/base/internal'
+import { assert, compareEnds, compareKeys, compareStarts, intersect, type Boundary } from '@base-kv/base'
 import type { Key } from './data-port.ts'
 import { keyBytes } from './key-text.ts'
 

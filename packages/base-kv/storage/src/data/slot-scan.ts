@@ -1,5 +1,5 @@
 /** Scans one slot by merging the engine's pairs with the sealed memtables. The latest write wins. */
-import { type Boundary, compareKeys } from '@base-kv/base/internal'
+import { type Boundary, compareKeys } from '@base-kv/base'
 import { SLOT_PREFIX_BYTES, slotKey, slotRange } from './data-keys.ts'
 import { newestChange, type Memtable } from './memtable.ts'
 import { keyBytes, keyText, textFrom } from './key-text.ts'

@@ -16,7 +16,7 @@ import {
   sleep,
   type Timers,
   wholeKeySpace,
-} from '@base-kv/base/internal'
+} from '@base-kv/base'
 import { asBuffer, ByteWriter, decodeRecord, readU64, encodeRecord } from '../byte-codec.ts'
 import type { DataFlush } from './data-flush.ts'
 import { dataKeys, slotRange } from './data-keys.ts'

@@ -3,7 +3,7 @@
  * load can be suspended, and resumed after its last durable pair from the same sender view. After a crash, its slots
  * are unreferenced and are garbage-collected.
  */
-import { assert, limits, type RangeId, type Timers } from '@base-kv/base/internal'
+import { assert, limits, type RangeId, type Timers } from '@base-kv/base'
 import type { DataFlush } from './data-flush.ts'
 import { keyText } from './key-text.ts'
 import type { KeySpace, LoadPosition, SnapshotLoad } from './data-port.ts'

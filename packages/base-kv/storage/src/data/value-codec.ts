@@ -6,7 +6,7 @@
  * length, so a pair needs no allocation.
  */
 import { crc32 } from 'node:zlib'
-import { KvError, limits } from '@base-kv/base/internal'
+import { KvError, limits } from '@base-kv/base'
 import { asBuffer, newerFormat } from '../byte-codec.ts'
 import { SLOT_PREFIX_BYTES, writeSlotPrefix } from './data-keys.ts'
 import { isPlain, metaBytes, readVersioned, type StoredValue, valueOf, writeMeta } from './pair-meta.ts'

@@ -1,5 +1,5 @@
 /** A store's memtables, which hold applied writes until they are flushed. */
-import { assert } from '@base-kv/base/internal'
+import { assert } from '@base-kv/base'
 import { Memtable, newestChange } from './memtable.ts'
 import type { StoredValue } from './pair-meta.ts'
 

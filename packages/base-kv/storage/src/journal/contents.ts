@@ -1,5 +1,5 @@
 /** The journal's in-memory state: all records, and the position of each entry. */
-import { assert } from '@base-kv/base/internal'
+import { assert } from '@base-kv/base'
 import { asBuffer } from '../byte-codec.ts'
 import type { RequestedEntries } from '../engine.ts'
 import { isEntryKey, readEntryKey } from '../log/log-keys.ts'

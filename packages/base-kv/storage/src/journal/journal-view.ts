@@ -1,5 +1,5 @@
 /** A key-ordered view of the journal, for the scan at startup. */
-import { assert } from '@base-kv/base/internal'
+import { assert } from '@base-kv/base'
 import type { EngineIterator, EngineSlice, IterateOptions, LogView, Pair, SlicePart, Step } from '../engine.ts'
 import { firstFrom } from '../first-from.ts'
 import { entryKey, isEntryKey, logKeys, readEntryKey } from '../log/log-keys.ts'

@@ -8,7 +8,7 @@
  */
 import { randomInt } from 'node:crypto'
 import { mkdir, rm } from 'node:fs/promises'
-import { assert, KvError } from '@base-kv/base/internal'
+import { assert, KvError } from '@base-kv/base'
 import { writeU64 } from '../byte-codec.ts'
 import { syncDirectory } from '../durable-file.ts'
 import type { LogEngine, LogView, RequestedEntries } from '../engine.ts'

@@ -2,7 +2,7 @@
  * A frame's body: a list of log entries and a list of records (all other keys). It is parsed at startup, and after each
  * write to update the in-memory state.
  */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { readU64, writeU64 } from '../byte-codec.ts'
 
 // Entries: log id (8), index (8), length (4), the entry. Dropped ones: log id, first index, DROP, last index (8).

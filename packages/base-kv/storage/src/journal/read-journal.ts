@@ -1,6 +1,6 @@
 /** Reads the journal at startup. Corruption is reported, and the frames after it are still read. */
 import { open, readdir, readFile } from 'node:fs/promises'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { asBuffer, readU64 } from '../byte-codec.ts'
 import { removeDurably, syncDirectory } from '../durable-file.ts'
 import { Contents, OWN } from './contents.ts'

@@ -2,7 +2,7 @@
 import { closeSync, constants, fdatasync, openSync, readSync, write } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import type { FileName } from './frame.ts'
 import type { Place } from './positions.ts'
 

@@ -2,7 +2,7 @@
  * One LevelDB database. Only this file has the `level` handle, so every snapshot, write and manual compaction passes
  * through the `SnapshotGate`. A get on the event loop takes no snapshot; every other read does, after its wait in `PoolReads`.
  */
-import { assert, keyAfter } from '@base-kv/base/internal'
+import { assert, keyAfter } from '@base-kv/base'
 import type { ClassicLevel, Iterator } from 'classic-level'
 import type { EngineSlice, Pair } from '../engine.ts'
 import { parseLevels, writeLimitOf } from './compaction-debt.ts'

@@ -1,5 +1,5 @@
 /** Translates LevelDB's errors. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 
 /** BadConfig for a locked database, Corrupt for corruption, otherwise StorageFailed. */
 export function engineError(doing: string, thrown: unknown): KvError {

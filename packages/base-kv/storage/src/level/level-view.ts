@@ -1,5 +1,5 @@
 /** One read view: the current state of the database with its group's undo log applied. */
-import { assert, covers, keyAfter, KvError } from '@base-kv/base/internal'
+import { assert, covers, keyAfter, KvError } from '@base-kv/base'
 import { keyText } from '../data/key-text.ts'
 import type { EngineIterator, EngineSlice, EngineView, IterateOptions } from '../engine.ts'
 import type { LevelDatabase, Run, RunRequest } from './level-database.ts'

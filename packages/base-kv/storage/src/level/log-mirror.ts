@@ -7,7 +7,7 @@
  *
  * A batch is acknowledged once both copies are synced. Appends and commits do not write to the mirror.
  */
-import { KvError, rangeIdFromBytes } from '@base-kv/base/internal'
+import { KvError, rangeIdFromBytes } from '@base-kv/base'
 import { keyText } from '../data/key-text.ts'
 import type { Engine, Pair } from '../engine.ts'
 import { type LevelEngine, openLevelDatabase } from '../level-engine.ts'

@@ -8,7 +8,7 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { keyBytes } from '../data/key-text.ts'
 import type { EngineSlice, EngineView } from '../engine.ts'
 import { PointReads, type PointSource } from '../point-reads.ts'

@@ -1,5 +1,5 @@
 /** Pages through a slice in bounded runs. It holds nothing in LevelDB between two runs. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import type { EngineIterator, EngineSlice, IterateOptions, Pair, Step } from '../engine.ts'
 import { pairBytes, type Run, type RunRequest } from './level-database.ts'
 

@@ -11,7 +11,7 @@
  * Invariant: no read is stale when a write starts, or at any time during a manual compaction, whose switch cannot be
  * observed. So reads do not wait for writes, except during a manual compaction.
  */
-import { assert } from '@base-kv/base/internal'
+import { assert } from '@base-kv/base'
 
 export class SnapshotGate {
   /** The reads that may have a snapshot open. */

@@ -4,7 +4,7 @@
  */
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { KvError, WorkThrottle } from '@base-kv/base/internal'
+import { KvError, WorkThrottle } from '@base-kv/base'
 import { readIfThere } from '../durable-file.ts'
 import type { EngineSlice } from '../engine.ts'
 import type { LevelEngine } from '../level-engine.ts'

@@ -1,5 +1,5 @@
 /** Verifies the tables of an open database against their block checksums. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import type { EngineSlice, Pace } from '../engine.ts'
 import { checkTable } from '../raw/check-database.ts'
 import { LiveManifest } from '../raw/live-manifest.ts'

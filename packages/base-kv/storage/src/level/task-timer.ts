@@ -1,5 +1,5 @@
 /** The interruptible pauses of one background task. */
-import { KvError, type Timers } from '@base-kv/base/internal'
+import { KvError, type Timers } from '@base-kv/base'
 
 export class TaskTimer {
   readonly #timers: Timers

@@ -3,7 +3,7 @@
  * it to a temporary LevelDB database, which is never synced and never reopened.
  */
 import { rm } from 'node:fs/promises'
-import { compareKeys, contains, covers } from '@base-kv/base/internal'
+import { compareKeys, contains, covers } from '@base-kv/base'
 import { keyBytes, keyText } from '../data/key-text.ts'
 import type { EngineSlice, Pair } from '../engine.ts'
 import { firstFrom } from '../first-from.ts'

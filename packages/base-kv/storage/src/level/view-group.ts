@@ -1,5 +1,5 @@
 /** The read views of one state of a database, and the undo log that they share. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { keyText } from '../data/key-text.ts'
 import type { EngineSlice } from '../engine.ts'
 import { firstFrom } from '../first-from.ts'

@@ -3,7 +3,7 @@
  * `beforeFlush` may append more, and everything queued goes into the next batch. That batch also deletes obsolete
  * entries.
  */
-import { type Clock, killPoint, LatencyHistogram } from '@base-kv/base/internal'
+import { type Clock, killPoint, LatencyHistogram } from '@base-kv/base'
 import type { BatchNumber } from '../batch-number.ts'
 import type { LogBatch, LogEngine } from '../engine.ts'
 import type { Poison } from '../poison.ts'

@@ -12,7 +12,7 @@
  * Entries are keyed by a log ID (8 bytes, never reused) instead of the range. A log that is reset by a snapshot or
  * re-created gets a new ID, so leftover entries of the old one cannot be mistaken for its own.
  */
-import { rangeIdToBytes, type RangeId } from '@base-kv/base/internal'
+import { rangeIdToBytes, type RangeId } from '@base-kv/base'
 import { readU64, writeU64 } from '../byte-codec.ts'
 
 const letter = (text: string): number => text.charCodeAt(0)

@@ -1,6 +1,6 @@
 /** The Raft logs of all ranges of one store. The rules in ports.ts apply. */
-import type { LatencyHistogram, LogIndex, RangeId, ReplicaId } from '@base-kv/base/internal'
-import type { Entry, HardState, LogReader, SnapshotMeta } from '@base-kv/raft/internal'
+import type { LatencyHistogram, LogIndex, RangeId, ReplicaId } from '@base-kv/base'
+import type { Entry, HardState, LogReader, SnapshotMeta } from '@base-kv/raft'
 
 /** One durable step of a range's log: exactly what one `Ready` asks for. */
 export interface LogAppend {

@@ -9,7 +9,7 @@ import {
   term,
   type RangeId,
   type ReplicaId,
-} from '@base-kv/base/internal'
+} from '@base-kv/base'
 import {
   decodeConfig,
   emptyConfig,
@@ -19,7 +19,7 @@ import {
   type HardState,
   type Member,
   type SnapshotMeta,
-} from '@base-kv/raft/internal'
+} from '@base-kv/raft'
 import {
   asBuffer,
   ByteWriter,

@@ -2,7 +2,7 @@
  * Reads the `log` database at startup. A log must continue from its snapshot point without gaps, bad checksums or
  * decreasing terms. Anything else is reported as corruption, and never repaired or treated as an empty log.
  */
-import { KvError, logIndex, rangeIdFromBytes, term, type RangeId, type ReplicaId } from '@base-kv/base/internal'
+import { KvError, logIndex, rangeIdFromBytes, term, type RangeId, type ReplicaId } from '@base-kv/base'
 import { asBuffer, decodeRecord } from '../byte-codec.ts'
 import { entryKey, logKeys, readEntryKey } from './log-keys.ts'
 import {

@@ -8,7 +8,7 @@
  */
 import { mkdir, readdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { assert, rangeIdFromBytes } from '@base-kv/base/internal'
+import { assert, rangeIdFromBytes } from '@base-kv/base'
 import { syncDirectory } from '../durable-file.ts'
 import { Journal } from '../journal/journal.ts'
 import { journalFiles } from '../journal/segment.ts'

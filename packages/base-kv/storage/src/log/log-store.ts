@@ -2,8 +2,8 @@
  * The Raft logs and hard state of all replicas in a store: its write-ahead log (WAL). Entries are readable as soon as
  * they are appended; log-flush.ts persists them with group commit.
  */
-import { assert, fail, killPoint, type LogIndex, type RangeId, type ReplicaId } from '@base-kv/base/internal'
-import type { Entry, HardState, LogReader, SnapshotMeta } from '@base-kv/raft/internal'
+import { assert, fail, killPoint, type LogIndex, type RangeId, type ReplicaId } from '@base-kv/base'
+import type { Entry, HardState, LogReader, SnapshotMeta } from '@base-kv/raft'
 import { ByteWriter, encodeRecord } from '../byte-codec.ts'
 import type { LogBatch } from '../engine.ts'
 import type { Renewal } from '../ports.ts'

@@ -16,8 +16,8 @@ import {
   type RangeId,
   type ReplicaId,
   type Term,
-} from '@base-kv/base/internal'
-import { type Entry, EntryType, type HardState, type LogReader, type SnapshotMeta } from '@base-kv/raft/internal'
+} from '@base-kv/base'
+import { type Entry, EntryType, type HardState, type LogReader, type SnapshotMeta } from '@base-kv/raft'
 import { logKeys } from './log-keys.ts'
 import { decodeEntry, type ReplicaRecord } from './log-records.ts'
 import type { LogEngine } from '../engine.ts'

@@ -11,7 +11,7 @@
 import { statSync } from 'node:fs'
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { KvError, sameBytes } from '@base-kv/base/internal'
+import { KvError, sameBytes } from '@base-kv/base'
 import { parseLogFile } from './log-file.ts'
 import type { Pace } from '../engine.ts'
 import { engineError } from '../level/level-error.ts'

@@ -10,7 +10,7 @@
  */
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { keyBytes, keyText } from '../data/key-text.ts'
 import { writeDurably } from '../durable-file.ts'
 import { engineError } from '../level/level-error.ts'

@@ -1,7 +1,7 @@
 /** Follows the MANIFEST of an open database. That file grows with every compaction, so each part of it is read only once. */
 import { open } from 'node:fs/promises'
 import { join } from 'node:path'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { manifestName } from './check-database.ts'
 import { BLOCK } from './log-file.ts'
 import { type LiveTable, ManifestEdits } from './manifest.ts'

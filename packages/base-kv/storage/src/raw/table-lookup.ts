@@ -1,5 +1,5 @@
 /** Finds a key in one table file of a closed database, reading only the index and one block. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { KEY_SUFFIX, sequenceOf } from './manifest.ts'
 import { readEntries } from './table-file.ts'
 import { TableReader } from './table-reader.ts'

@@ -10,9 +10,9 @@
  * A store that learns of a higher level enables it too, so an upgrade that has begun completes by itself. Stores at
  * level 1 announce nothing. A release that does not support the requested level sends no reply.
  */
-import { KvError, type StoreId } from '@base-kv/base/internal'
-import { featureLevels, FIRST_LEVEL, LATEST_LEVEL } from '@base-kv/landscape/internal'
-import { type Range, revisionFloorAt } from '@base-kv/range/internal'
+import { KvError, type StoreId } from '@base-kv/base'
+import { featureLevels, FIRST_LEVEL, LATEST_LEVEL } from '@base-kv/landscape'
+import { type Range, revisionFloorAt } from '@base-kv/range'
 import type { StoreContext } from '../store-context.ts'
 import type { PeerMessage } from '../transport/peer-messages.ts'
 

@@ -2,7 +2,7 @@
  * The store's part in a merge: routes messages between the two ranges, blocks the merger until the local mergee has
  * applied its freeze, and then closes the mergee. See docs/internals/merge.md.
  */
-import { KvError, type RangeId, shortRangeId, type StoreId } from '@base-kv/base/internal'
+import { KvError, type RangeId, shortRangeId, type StoreId } from '@base-kv/base'
 import {
   decodeMergeMessage,
   encodeMergeMessage,
@@ -11,7 +11,7 @@ import {
   MergeMessageKind,
   type MergePlan,
   type Range,
-} from '@base-kv/range/internal'
+} from '@base-kv/range'
 import type { PeerMessage } from '../transport/peer-messages.ts'
 import type { ReplicaRegistry } from '../replicas/replica-registry.ts'
 import type { StoreContext } from '../store-context.ts'

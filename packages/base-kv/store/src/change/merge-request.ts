@@ -1,6 +1,6 @@
-import { KvError, parseRangeId, type RangeId, sameBytes, shortRangeId } from '@base-kv/base/internal'
-import type { ClusterConfig } from '@base-kv/landscape/internal'
-import type { MergeTarget, Range } from '@base-kv/range/internal'
+import { KvError, parseRangeId, type RangeId, sameBytes, shortRangeId } from '@base-kv/base'
+import type { ClusterConfig } from '@base-kv/landscape'
+import type { MergeTarget, Range } from '@base-kv/range'
 
 /**
  * Checks the preconditions of a merge. `right` is the local replica of `rightId`, if any.

@@ -1,6 +1,6 @@
 /** The store's part in a recovery (range/src/change/recovery-plan.ts): reopens the replica under a new ID. */
-import { KvError, type RangeId, shortRangeId } from '@base-kv/base/internal'
-import { featureLevels, type ReplicaDescriptor } from '@base-kv/landscape/internal'
+import { KvError, type RangeId, shortRangeId } from '@base-kv/base'
+import { featureLevels, type ReplicaDescriptor } from '@base-kv/landscape'
 import {
   mergedAway,
   type Neighbour,
@@ -8,7 +8,7 @@ import {
   planRecovery,
   type Range,
   revisionFloorAt,
-} from '@base-kv/range/internal'
+} from '@base-kv/range'
 import type { StoreContext } from '../store-context.ts'
 import type { StoreParts } from '../store-parts.ts'
 

@@ -10,9 +10,9 @@
  * A restarted replica grants no vote for an election timeout, and handshakes normally complete sooner. Lost replicas
  * that reach only each other can still serve, which is why the operator must name them.
  */
-import { type RangeId, type ReplicaId, replicaId, type StoreId } from '@base-kv/base/internal'
-import { storeLabel } from '@base-kv/landscape/internal'
-import { generationOf, type Member, type Message } from '@base-kv/raft/internal'
+import { type RangeId, type ReplicaId, replicaId, type StoreId } from '@base-kv/base'
+import { storeLabel } from '@base-kv/landscape'
+import { generationOf, type Member, type Message } from '@base-kv/raft'
 import type { PeerMessage } from '../transport/peer-messages.ts'
 import type { ReplicaRegistry } from '../replicas/replica-registry.ts'
 import type { StoreContext } from '../store-context.ts'

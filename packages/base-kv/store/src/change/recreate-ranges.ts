@@ -4,16 +4,16 @@
  * A store claims the keys before it asks the other stores whether they hold or claim any. Of two stores that try at once,
  * at least one therefore sees the other and gives up.
  */
-import { type Boundary, KvError, logIndex, rangeId, type RangeId, shortRangeId, term } from '@base-kv/base/internal'
-import { featureLevels } from '@base-kv/landscape/internal'
-import { initialConfig } from '@base-kv/raft/internal'
+import { type Boundary, KvError, logIndex, rangeId, type RangeId, shortRangeId, term } from '@base-kv/base'
+import { featureLevels } from '@base-kv/landscape'
+import { initialConfig } from '@base-kv/raft'
 import {
   emptyRequestTable,
   encodeState,
   firstState,
   REVISION_FLOOR_MAX,
   revisionFloorAt,
-} from '@base-kv/range/internal'
+} from '@base-kv/range'
 import type { ReplicaRegistry } from '../replicas/replica-registry.ts'
 import type { StoreContext } from '../store-context.ts'
 import type { RecreationFence } from './recreation-fence.ts'

@@ -2,9 +2,9 @@
  * Fences the old replicas of keys that were re-created as empty. Their range IDs may be unknown, so the fence goes by
  * keys and version. A fenced replica durably stops voting and serving; its keys are then quarantined and it is deleted.
  */
-import { type Boundary, KvError, parseRangeId, type RangeId } from '@base-kv/base/internal'
-import { decodeState, type Range } from '@base-kv/range/internal'
-import type { FoundRange } from '@base-kv/storage/internal'
+import { type Boundary, KvError, parseRangeId, type RangeId } from '@base-kv/base'
+import { decodeState, type Range } from '@base-kv/range'
+import type { FoundRange } from '@base-kv/storage'
 import type { ReplicaRegistry } from '../replicas/replica-registry.ts'
 import type { StoreContext } from '../store-context.ts'
 import { overlapsAny, type Recreation } from './recreation.ts'

@@ -1,6 +1,6 @@
 /** The record that lost keys were re-created as empty ranges, and its encoding in handshakes and gossip. */
-import { type Boundary, intersect } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { type Boundary, intersect } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 
 export interface Recreation {
   readonly epoch: string

@@ -2,11 +2,11 @@
  * The store's part in a split: opens the right half in the cycle that applies the split, and removes replicas that
  * newer ranges have superseded. See docs/internals/split.md.
  */
-import { compareKeys, compareStarts, covers, type RangeId, type StoreId } from '@base-kv/base/internal'
-import { impairmentLimits } from '@base-kv/landscape/internal'
-import type { Member } from '@base-kv/raft/internal'
-import { currentSyncMs, type Range } from '@base-kv/range/internal'
-import type { FoundRange } from '@base-kv/storage/internal'
+import { compareKeys, compareStarts, covers, type RangeId, type StoreId } from '@base-kv/base'
+import { impairmentLimits } from '@base-kv/landscape'
+import type { Member } from '@base-kv/raft'
+import { currentSyncMs, type Range } from '@base-kv/range'
+import type { FoundRange } from '@base-kv/storage'
 import type { ReplicaRegistry } from '../replicas/replica-registry.ts'
 import type { StoreContext } from '../store-context.ts'
 

@@ -2,9 +2,9 @@
  * Selects the replicas for a store descriptor: by key or ID, so that a route lookup does not return thousands, or else
  * all of them, paged in key order.
  */
-import { compareStarts, type RangeId } from '@base-kv/base/internal'
-import type { Range } from '@base-kv/range/internal'
-import type { FoundRange } from '@base-kv/storage/internal'
+import { compareStarts, type RangeId } from '@base-kv/base'
+import type { Range } from '@base-kv/range'
+import type { FoundRange } from '@base-kv/storage'
 
 export interface RangeChoice {
   readonly keys?: readonly Uint8Array[]

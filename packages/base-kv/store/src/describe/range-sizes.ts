@@ -14,9 +14,9 @@ import {
   sleep,
   type Timers,
   withTimeout,
-} from '@base-kv/base/internal'
-import type { RangeStatistics } from '@base-kv/landscape/internal'
-import type { RangeData, SizeSample, Storage, WriteCounts } from '@base-kv/storage/internal'
+} from '@base-kv/base'
+import type { RangeStatistics } from '@base-kv/landscape'
+import type { RangeData, SizeSample, Storage, WriteCounts } from '@base-kv/storage'
 import { scanSize, type SizeScan } from './size-scan.ts'
 
 const SCAN_INTERVAL_MIN_MS = 2_000

@@ -4,8 +4,8 @@
  * Each chunk has its own read view. A paced scan can last minutes, and while a view is open every write must first log the value
  * that it replaces. The counts may therefore include writes made during the scan.
  */
-import { keyAfter } from '@base-kv/base/internal'
-import { keyText, type Pair, type RangeData, type RangeView, SizeSample } from '@base-kv/storage/internal'
+import { keyAfter } from '@base-kv/base'
+import { keyText, type Pair, type RangeData, type RangeView, SizeSample } from '@base-kv/storage'
 
 export interface SizeScan {
   /** False if the scan was stopped early; the counts then cover only the first pairs. */

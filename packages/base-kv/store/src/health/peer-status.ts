@@ -2,8 +2,8 @@
  * What this node has observed of each store on another node. Each field has one writer, and everything that judges a peer
  * reads it here. Times are monotonic. docs/internals/health.md lists the decisions that rest on them.
  */
-import type { StoreId } from '@base-kv/base/internal'
-import { FIRST_LEVEL } from '@base-kv/landscape/internal'
+import type { StoreId } from '@base-kv/base'
+import { FIRST_LEVEL } from '@base-kv/landscape'
 
 export const SpaceState = { enough: 0, low: 1, critical: 2 } as const
 

@@ -5,16 +5,16 @@
  * that every node reaches the same decision. A store must act at once, also while gossip is late or the balancers are disabled,
  * so it also uses its own connections and the voters' replies.
  */
-import type { StoreId } from '@base-kv/base/internal'
+import type { StoreId } from '@base-kv/base'
 import {
   impairmentLimits,
   leaderRank,
   poorlyLinked,
   type ReplicaDescriptor,
   voterImpairment,
-} from '@base-kv/landscape/internal'
-import type { v1 } from '@base-kv/protocol/internal'
-import type { Range } from '@base-kv/range/internal'
+} from '@base-kv/landscape'
+import type { v1 } from '@base-kv/protocol'
+import type { Range } from '@base-kv/range'
 import type { WritePacer } from '../pacing/write-pacer.ts'
 import type { SpaceGuard } from '../replicas/space-guard.ts'
 import type { StoreContext } from '../store-context.ts'

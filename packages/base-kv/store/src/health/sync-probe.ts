@@ -1,6 +1,6 @@
 /** Measures how long the store's disk takes to sync. If no range writes, it syncs a record of its own now and then. */
-import { impairmentLimits } from '@base-kv/landscape/internal'
-import { isSlowSyncUnconfirmed, sustainedSyncMs } from '@base-kv/range/internal'
+import { impairmentLimits } from '@base-kv/landscape'
+import { isSlowSyncUnconfirmed, sustainedSyncMs } from '@base-kv/range'
 import type { StoreContext } from '../store-context.ts'
 
 /** A disk that has been idle for this long is probed at the next tick. An idle store ticks every ten seconds. */

@@ -1,7 +1,7 @@
 /** Which voter's compaction debt limits the writes to a range. Pure. */
-import type { StoreId } from '@base-kv/base/internal'
-import { impairmentLimits } from '@base-kv/landscape/internal'
-import type { Config } from '@base-kv/raft/internal'
+import type { StoreId } from '@base-kv/base'
+import { impairmentLimits } from '@base-kv/landscape'
+import type { Config } from '@base-kv/raft'
 import { NO_WRITE_LIMIT, type WriteLimit } from '../health/peer-status.ts'
 
 /** A voter is an outlier if the limit of the range's quorum is this many times higher than its own. */

@@ -7,10 +7,10 @@
  *
  * Whatever the debt, a large write also waits while its range has a full window of unanswered writes.
  */
-import { KvError, type StoreId, withResolvers } from '@base-kv/base/internal'
-import { impairmentLimits, storeLabel } from '@base-kv/landscape/internal'
-import { type Config, configVoters, type Entry } from '@base-kv/raft/internal'
-import type { Range } from '@base-kv/range/internal'
+import { KvError, type StoreId, withResolvers } from '@base-kv/base'
+import { impairmentLimits, storeLabel } from '@base-kv/landscape'
+import { type Config, configVoters, type Entry } from '@base-kv/raft'
+import type { Range } from '@base-kv/range'
 import { NO_WRITE_LIMIT, type WriteLimit } from '../health/peer-status.ts'
 import type { StoreContext } from '../store-context.ts'
 import { isOutlier, rangeLimit } from './range-limit.ts'

@@ -4,7 +4,7 @@
  * in one line, and the lines share the time equally. A small write therefore never waits for large ones, and large ones
  * never starve. Within a line the ranges alternate, so that a range does not wait for the backlog of another.
  */
-import { type Clock, KvError, limits, type Timers } from '@base-kv/base/internal'
+import { type Clock, KvError, limits, type Timers } from '@base-kv/base'
 
 const TICK_MS = 10
 /** Unused time that later writes may spend. */

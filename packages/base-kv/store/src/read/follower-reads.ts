@@ -9,8 +9,8 @@
  * Each range has at most one request in flight. After a failed or late one, reads go to the leader until a request without reads
  * succeeds in time. That includes leaders of earlier releases, which never reply. Timers affect only which path a read takes.
  */
-import { type LogIndex, logIndex, sameBytes, type StoreId } from '@base-kv/base/internal'
-import type { Range } from '@base-kv/range/internal'
+import { type LogIndex, logIndex, sameBytes, type StoreId } from '@base-kv/base'
+import type { Range } from '@base-kv/range'
 import type { StoreContext } from '../store-context.ts'
 import { encodeClaims, firstClaim } from '../transport/claim-records.ts'
 import type { PeerMessage } from '../transport/peer-messages.ts'

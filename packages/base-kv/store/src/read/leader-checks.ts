@@ -9,9 +9,9 @@
  * the quorum needs, the fastest first. Whenever that fails, a range falls back to its own heartbeat round. That includes
  * peers of earlier releases, which never reply.
  */
-import type { StoreId } from '@base-kv/base/internal'
-import type { Member } from '@base-kv/raft/internal'
-import type { Range, ReadBatch } from '@base-kv/range/internal'
+import type { StoreId } from '@base-kv/base'
+import type { Member } from '@base-kv/raft'
+import type { Range, ReadBatch } from '@base-kv/range'
 import type { PeerStatus } from '../health/peer-status.ts'
 import type { StoreContext } from '../store-context.ts'
 import { answerClaims, encodeClaims, isConfirmed } from '../transport/claim-records.ts'

@@ -1,9 +1,9 @@
 /** Helpers for replicas that are out of service because their stored state is corrupt. */
-import { logIndex, term } from '@base-kv/base/internal'
-import type { ReplicaDescriptor } from '@base-kv/landscape/internal'
-import { type Message, MessageType } from '@base-kv/raft/internal'
-import { clusterConfig } from '@base-kv/range/internal'
-import type { FoundRange } from '@base-kv/storage/internal'
+import { logIndex, term } from '@base-kv/base'
+import type { ReplicaDescriptor } from '@base-kv/landscape'
+import { type Message, MessageType } from '@base-kv/raft'
+import { clusterConfig } from '@base-kv/range'
+import type { FoundRange } from '@base-kv/storage'
 
 /** Describes an inconsistency in the state found at startup, or returns null. */
 export function findInconsistency({ hardState, lastIndex }: FoundRange): string | null {

@@ -2,7 +2,7 @@
  * The epoch (the identity of one bootstrap) that a store belongs to. It is derived from the IDs of the store's current
  * and former ranges, and never changes, even after the last replica is removed.
  */
-import { assert, parseRangeId, type RangeId } from '@base-kv/base/internal'
+import { assert, parseRangeId, type RangeId } from '@base-kv/base'
 import type { HeldEpoch } from '../store-deps.ts'
 
 export class EpochMembership {

@@ -19,8 +19,8 @@ import {
   type RangeId,
   rangeId,
   replicaId,
-} from '@base-kv/base/internal'
-import type { Range } from '@base-kv/range/internal'
+} from '@base-kv/base'
+import type { Range } from '@base-kv/range'
 import type { StoreContext } from '../store-context.ts'
 import type { KeyOwner } from './key-owner.ts'
 import type { RangeIndex } from './range-index.ts'

@@ -4,7 +4,7 @@
  *
  *   range ID (16 bytes), flags u8 (1: the receiver's store is a voter), end key (what is left; empty if unbounded)
  */
-import { type RangeId, rangeIdFromBytes, rangeIdToBytes } from '@base-kv/base/internal'
+import { type RangeId, rangeIdFromBytes, rangeIdToBytes } from '@base-kv/base'
 
 export interface KeyOwner {
   readonly id: RangeId

@@ -2,8 +2,8 @@
  * Bounds the log that a store keeps for lagging followers, so that a sick node cannot fill healthy disks. A follower whose
  * entries are dropped receives a snapshot instead. The same limits say when the writes are outrunning a copy.
  */
-import type { RangeId } from '@base-kv/base/internal'
-import { logBytesMaxOf } from '@base-kv/range/internal'
+import type { RangeId } from '@base-kv/base'
+import { logBytesMaxOf } from '@base-kv/range'
 import type { StoreContext } from '../store-context.ts'
 
 const CHECK_MS = 250

@@ -1,7 +1,7 @@
 /** Maps keys to local replicas. Where boundaries overlap, the newer boundary (the higher `ver.high`) wins. */
-import { type Boundary, compareEnds, compareStarts, type RangeId } from '@base-kv/base/internal'
-import { indexOfPiece, layClaims, type Piece, pieceOf } from '@base-kv/landscape/internal'
-import type { Range } from '@base-kv/range/internal'
+import { type Boundary, compareEnds, compareStarts, type RangeId } from '@base-kv/base'
+import { indexOfPiece, layClaims, type Piece, pieceOf } from '@base-kv/landscape'
+import type { Range } from '@base-kv/range'
 
 interface Claim {
   readonly range: Range

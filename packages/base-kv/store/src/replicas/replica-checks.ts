@@ -2,9 +2,9 @@
  * Schedules the consistency checks (range/src/check/replica-check.ts) of the ranges that this store leads, one at a
  * time. Also throttles the checks' scans and carries their reports.
  */
-import { limits, type StoreId } from '@base-kv/base/internal'
-import type { BackgroundReading, Range, ReplicaReport } from '@base-kv/range/internal'
-import { decodeProvenance, encodeProvenance, unknownProvenance } from '@base-kv/storage/internal'
+import { limits, type StoreId } from '@base-kv/base'
+import type { BackgroundReading, Range, ReplicaReport } from '@base-kv/range'
+import { decodeProvenance, encodeProvenance, unknownProvenance } from '@base-kv/storage'
 import type { PeerMessage } from '../transport/peer-messages.ts'
 import type { StoreContext } from '../store-context.ts'
 

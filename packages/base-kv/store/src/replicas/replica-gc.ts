@@ -20,10 +20,10 @@ import {
   replicaId,
   sleep,
   type StoreId,
-} from '@base-kv/base/internal'
-import type { Member } from '@base-kv/raft/internal'
-import type { Range } from '@base-kv/range/internal'
-import type { FoundRange } from '@base-kv/storage/internal'
+} from '@base-kv/base'
+import type { Member } from '@base-kv/raft'
+import type { Range } from '@base-kv/range'
+import type { FoundRange } from '@base-kv/storage'
 import type { StoreContext } from '../store-context.ts'
 import type { PeerMessage } from '../transport/peer-messages.ts'
 import type { RecoveryFence } from '../change/recovery-fence.ts'

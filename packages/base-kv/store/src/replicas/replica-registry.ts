@@ -12,8 +12,8 @@ import {
   type ReplicaId,
   replicaId,
   term,
-} from '@base-kv/base/internal'
-import { type Config, emptyConfig, type Message, MessageType } from '@base-kv/raft/internal'
+} from '@base-kv/base'
+import { type Config, emptyConfig, type Message, MessageType } from '@base-kv/raft'
 import {
   encodeState,
   firstState,
@@ -22,8 +22,8 @@ import {
   Range,
   type RangeDeps,
   type ReplicatedState,
-} from '@base-kv/range/internal'
-import { emptySnapshot, type FoundRange, type Installation, type Pair } from '@base-kv/storage/internal'
+} from '@base-kv/range'
+import { emptySnapshot, type FoundRange, type Installation, type Pair } from '@base-kv/storage'
 import { findInconsistency, gone } from './corrupt-replica.ts'
 import { EpochMembership } from './epoch-membership.ts'
 import { KeptKeys } from './kept-keys.ts'

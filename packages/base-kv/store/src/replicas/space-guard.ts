@@ -6,9 +6,9 @@
  * and the store protects itself: once its space is critical, it drops appends other than deletes and control entries.
  * Raft treats that as message loss. This also works against leaders of earlier releases, which ignore the notices.
  */
-import { limits, type RangeId, type StoreId } from '@base-kv/base/internal'
-import type { Message } from '@base-kv/raft/internal'
-import type { Range } from '@base-kv/range/internal'
+import { limits, type RangeId, type StoreId } from '@base-kv/base'
+import type { Message } from '@base-kv/raft'
+import type { Range } from '@base-kv/range'
 import { SpaceState } from '../health/peer-status.ts'
 import type { StoreContext } from '../store-context.ts'
 import type { PeerMessage } from '../transport/peer-messages.ts'

@@ -6,8 +6,8 @@
  * queues again. Each range has a preferred store, the same on all nodes, so that stores rarely compete. Ranges that
  * prefer another store, which may be down, use a second queue with fewer slots.
  */
-import type { StoreId } from '@base-kv/base/internal'
-import type { Range } from '@base-kv/range/internal'
+import type { StoreId } from '@base-kv/base'
+import type { Range } from '@base-kv/range'
 
 /** Concurrent elections per queue. */
 const PREFERRED_MAX = 64

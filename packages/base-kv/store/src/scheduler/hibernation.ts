@@ -4,8 +4,8 @@
  * A slow periodic scan covers two cases that no event reports: a reachable member that lagged when the group began to
  * hibernate, and a leader whose hibernation message arrived after its node was reported lost.
  */
-import type { StoreId } from '@base-kv/base/internal'
-import type { Range } from '@base-kv/range/internal'
+import type { StoreId } from '@base-kv/base'
+import type { Range } from '@base-kv/range'
 import { ElectionThrottle } from './election-throttle.ts'
 
 /** Interval between scans of the hibernating replicas, in election timeouts. */

@@ -5,8 +5,8 @@
  *
  * A pause ends when most of the concurrent writers have sent their next command, or on a timeout.
  */
-import type { Clock, Timers } from '@base-kv/base/internal'
-import type { Range } from '@base-kv/range/internal'
+import type { Clock, Timers } from '@base-kv/base'
+import type { Range } from '@base-kv/range'
 
 /** Minimum number of ranges proposing together for a pause to pay off. */
 const RANGES_MIN = 3

@@ -6,8 +6,8 @@
  * In the first phase, all replicas queue their messages and log writes. The second phase applies committed entries in a
  * microtask, after the messages are sent and the log has started its write.
  */
-import type { Clock } from '@base-kv/base/internal'
-import { type Range, throwUncaught, type CycleTime } from '@base-kv/range/internal'
+import type { Clock } from '@base-kv/base'
+import { type Range, throwUncaught, type CycleTime } from '@base-kv/range'
 import { ProposalRounds, type ProposalRoundsDeps } from './proposal-rounds.ts'
 
 /**

@@ -2,7 +2,7 @@
  * Ticks a store every `tickMs` while any replica is awake, and otherwise only when other work is due. An idle store
  * therefore rarely wakes its process, however many ranges it has.
  */
-import type { Clock, Timers } from '@base-kv/base/internal'
+import type { Clock, Timers } from '@base-kv/base'
 
 export interface StoreClockHost {
   tick(nowMs: number): void

@@ -6,8 +6,8 @@
  * A peer's ranges are listed only while it replies. Until then, and for releases up to 0.2.0, which never reply, the message
  * is empty and each range sends its own heartbeats.
  */
-import type { StoreId } from '@base-kv/base/internal'
-import { currentSyncMs } from '@base-kv/range/internal'
+import type { StoreId } from '@base-kv/base'
+import { currentSyncMs } from '@base-kv/range'
 import type { WritePacer } from '../pacing/write-pacer.ts'
 import type { StoreContext } from '../store-context.ts'
 import {

@@ -1,6 +1,6 @@
 /** Limits a store's open snapshot views. Each one blocks log compaction and retains old values. */
-import { KvError, limits } from '@base-kv/base/internal'
-import type { Range } from '@base-kv/range/internal'
+import { KvError, limits } from '@base-kv/base'
+import type { Range } from '@base-kv/range'
 
 /**
  * Makes room for one more view, evicting the longest idle one if needed. An urgent snapshot competes only with other urgent ones.

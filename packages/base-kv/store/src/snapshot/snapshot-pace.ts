@@ -12,7 +12,7 @@
  * the size of the pairs. So snapshots pause briefly every `passMs` while the loop's CPU time is sampled. A sample can
  * hit a gap in the load or a garbage collection, so one that changes the share is soon repeated.
  */
-import { type Clock, sleep, type Timers } from '@base-kv/base/internal'
+import { type Clock, sleep, type Timers } from '@base-kv/base'
 
 const MIB = 1024 * 1024
 /** Unused time that may be spent later, since timers fire late under load and chunks come in bursts. */

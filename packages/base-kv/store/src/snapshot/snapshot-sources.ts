@@ -1,8 +1,8 @@
 /** Ranks the replicas that could send a snapshot, and carries the reports between such a source and its leader. */
-import { logIndex, type RangeId, type StoreId } from '@base-kv/base/internal'
-import { voterImpairment } from '@base-kv/landscape/internal'
-import type { Member } from '@base-kv/raft/internal'
-import type { Range, SendReport, SourceCandidate } from '@base-kv/range/internal'
+import { logIndex, type RangeId, type StoreId } from '@base-kv/base'
+import { voterImpairment } from '@base-kv/landscape'
+import type { Member } from '@base-kv/raft'
+import type { Range, SendReport, SourceCandidate } from '@base-kv/range'
 import type { StoreContext } from '../store-context.ts'
 import type { PeerMessage } from '../transport/peer-messages.ts'
 

@@ -1,9 +1,9 @@
 /** The wire format of snapshot streams. Each chunk has a CRC, and the last one carries the number of pairs. */
 import { crc32 } from 'node:zlib'
-import { KvError, logIndex } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { SnapshotHead, SnapshotPart, SnapshotRequest } from '@base-kv/range/internal'
-import { decodeProvenance, encodeProvenance, packPairs, unpackPairs } from '@base-kv/storage/internal'
+import { KvError, logIndex } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { SnapshotHead, SnapshotPart, SnapshotRequest } from '@base-kv/range'
+import { decodeProvenance, encodeProvenance, packPairs, unpackPairs } from '@base-kv/storage'
 import { snapshotFromWire, snapshotToWire } from '../transport/raft-wire.ts'
 
 const SPACES = ['user', 'local'] as const

@@ -1,7 +1,7 @@
 /** One store's part in a backup: the pinned views of the ranges that it leads. Close it before the store. */
-import { type Boundary, KvError, type RangeId, shortRangeId } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
-import { type BackupHold, type PinnedRange, sendSnapshot } from '@base-kv/range/internal'
+import { type Boundary, KvError, type RangeId, shortRangeId } from '@base-kv/base'
+import type { v1 } from '@base-kv/protocol'
+import { type BackupHold, type PinnedRange, sendSnapshot } from '@base-kv/range'
 import type { StoreContext } from '../store-context.ts'
 import { snapshotToChunks } from './snapshot-wire.ts'
 

@@ -7,7 +7,7 @@
  *
  * A reply repeats the records of its request. In the reply to a leader check, the term of each false claim is 0.
  */
-import type { LogIndex, RangeId, ReplicaId, Term } from '@base-kv/base/internal'
+import type { LogIndex, RangeId, ReplicaId, Term } from '@base-kv/base'
 import { rangeOf, wireRange } from './wire-ids.ts'
 
 export interface Claim {

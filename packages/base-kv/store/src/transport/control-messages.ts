@@ -3,7 +3,7 @@
  * and hibernation. The messages that each request causes stay together on the Raft stream, because a second frame would cost both
  * nodes another system call.
  */
-import { MessageType } from '@base-kv/raft/internal'
+import { MessageType } from '@base-kv/raft'
 import { peerMessageType } from './peer-messages.ts'
 import { isOutgoingRaft, type Outgoing } from './raft-wire.ts'
 

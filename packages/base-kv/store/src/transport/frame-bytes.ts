@@ -1,5 +1,5 @@
 /** Bytes and varints, for the packed frame. A varint is as in protobuf, but holds at most 2^53 - 1. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 
 const SMALL_MAX = 0x7fff_ffff
 

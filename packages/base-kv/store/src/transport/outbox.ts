@@ -4,8 +4,8 @@
  * Appends for a spare voter, which the quorum does not need, wait at most `spareDelayMs`, and only if the destination has just
  * been sent a frame. Under load that voter handles many entries with one wake-up, one sync and one response.
  */
-import { type Clock, KvError, type Log, type RangeId, type StoreId, type Timers } from '@base-kv/base/internal'
-import type { Message } from '@base-kv/raft/internal'
+import { type Clock, KvError, type Log, type RangeId, type StoreId, type Timers } from '@base-kv/base'
+import type { Message } from '@base-kv/raft'
 import { splitByStream } from './control-messages.ts'
 import { packFrames } from './packed-frame.ts'
 import { type Outgoing, toWire, type WireMessage } from './raft-wire.ts'

@@ -3,9 +3,9 @@
  * into it. A frame stands alone, so losing one or reopening the stream affects no other. docs/internals/peer-protocol.md
  * describes the layout and its negotiation.
  */
-import { assert, limits, type LogIndex, type ReplicaId, type StoreId, type Term } from '@base-kv/base/internal'
-import { PACKED_FRAME_TAG, v1 } from '@base-kv/protocol/internal'
-import type { Entry, Message } from '@base-kv/raft/internal'
+import { assert, limits, type LogIndex, type ReplicaId, type StoreId, type Term } from '@base-kv/base'
+import { PACKED_FRAME_TAG, v1 } from '@base-kv/protocol'
+import type { Entry, Message } from '@base-kv/raft'
 import { FrameReader, malformedFrame, varintBytes, writeVarint } from './frame-bytes.ts'
 import {
   type Incoming,

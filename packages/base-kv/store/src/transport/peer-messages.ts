@@ -5,8 +5,8 @@
  * On the wire each is a `RaftMessage`. A row says which of its fields carries each value, and once released may only
  * gain a value whose 0 means what the earlier releases do.
  */
-import type { LogIndex, RangeId, ReplicaId, StoreId } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import type { LogIndex, RangeId, ReplicaId, StoreId } from '@base-kv/base'
+import type { v1 } from '@base-kv/protocol'
 import type { WireMessage } from './raft-wire.ts'
 import { ID_BYTES, rangeOf, storeOf, wireRange, wireStore } from './wire-ids.ts'
 

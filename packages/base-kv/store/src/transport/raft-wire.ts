@@ -1,6 +1,6 @@
 /** Converts Raft messages to and from protobuf. Incoming messages are untrusted; an invalid one is dropped. */
-import { logIndex, type RangeId, replicaId, term } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { logIndex, type RangeId, replicaId, term } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import {
   decodeConfig,
   encodeConfig,
@@ -9,7 +9,7 @@ import {
   type Message,
   MessageType,
   type SnapshotMeta,
-} from '@base-kv/raft/internal'
+} from '@base-kv/raft'
 import { ID_BYTES, rangeOf, storeOf, wireRange, wireStore } from './wire-ids.ts'
 
 export { wireRange, wireStore }

@@ -9,7 +9,7 @@ import {
   type StoreId,
   storeIdFromBytes,
   storeIdToBytes,
-} from '@base-kv/base/internal'
+} from '@base-kv/base'
 
 export const ID_BYTES = 16
 const CACHE_MAX = 100_000

@@ -1,5 +1,5 @@
 /** One in-memory call: its client side, its server side and a link for each direction. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import type { BidiEvents, CallOptions, ClientBidi } from '../channel-types.ts'
 import { MemoryServerCall } from './memory-server-call.ts'
 import type { Way } from './memory-way.ts'

@@ -1,5 +1,5 @@
 /** In-memory servers by address, and channels to them over links that the caller supplies. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import type { BidiEvents, CallOptions, ClientBidi, RpcChannel } from '../channel-types.ts'
 import { methodTable, type MethodTable } from '../method-table.ts'
 import { MemoryCall } from './memory-call.ts'

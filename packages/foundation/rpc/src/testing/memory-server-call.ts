@@ -1,5 +1,5 @@
 /** The server side of an in-memory call; the counterpart of `ServerCall`. */
-import { assert, AssertionError, KvError, toKvError } from '@base-kv/base/internal'
+import { assert, AssertionError, KvError, toKvError } from '@base-kv/base'
 import { DEFAULT_STORE, metadataValue } from '../metadata.ts'
 import type { Method } from '../method-table.ts'
 import type { BidiStream, CallContext } from '../service-table.ts'

@@ -1,7 +1,7 @@
 /** The effect of each command at level 1. It must write exactly what release 0.1.0 writes: replicas of both may run together. */
-import { contains, KvError, sameBytes } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { type RangeWriter, unknownCommand } from '@base-kv/range/internal'
+import { contains, KvError, sameBytes } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { type RangeWriter, unknownCommand } from '@base-kv/range'
 import { EMPTY, KvCommand, outside } from '../kv-commands.ts'
 import { readPut } from '../request-readers.ts'
 

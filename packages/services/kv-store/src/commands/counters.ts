@@ -1,7 +1,7 @@
 /** The increment command: adds to the decimal integer in a key. */
-import { KvError, parseCounter } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { featureLevels } from '@base-kv/range/internal'
+import { KvError, parseCounter } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { featureLevels } from '@base-kv/range'
 import { MONOTONIC_TTL_MAX_MS } from '../expiry/quorum-clock.ts'
 import { checkKey, KvCommand } from '../kv-commands.ts'
 import { readKey } from '../request-readers.ts'

@@ -1,6 +1,6 @@
 /** The commands that register and drop the feeds of watches. `ReplicaPolls` admits registrations. */
-import { v1 } from '@base-kv/protocol/internal'
-import { featureLevels } from '@base-kv/range/internal'
+import { v1 } from '@base-kv/protocol'
+import { featureLevels } from '@base-kv/range'
 import { EMPTY, KvCommand, outside } from '../kv-commands.ts'
 import { clip, holds, markToWire, toKey, toSpan } from '../spans.ts'
 import { tooManyFeeds } from '../watch/feeds.ts'

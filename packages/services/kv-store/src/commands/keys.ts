@@ -1,6 +1,6 @@
 /** The commands that write one key. */
-import { type KvError, sameBytes } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { type KvError, sameBytes } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import { checkKey, checkValue, EMPTY, KvCommand, type KvLimits, type Sized } from '../kv-commands.ts'
 import { putSizes, readKey, readPut } from '../request-readers.ts'
 import { toKey } from '../spans.ts'

@@ -1,6 +1,6 @@
 /** The commands that name keys at a revision: they renew them, or delete them unless they have changed. */
-import { v1 } from '@base-kv/protocol/internal'
-import { featureLevels } from '@base-kv/range/internal'
+import { v1 } from '@base-kv/protocol'
+import { featureLevels } from '@base-kv/range'
 import { checkKeysAt, checkTtl, EMPTY, KvCommand, locked, outside } from '../kv-commands.ts'
 import { holds, toKey } from '../spans.ts'
 import { expiryVersion, type KeyAt, lifetimeOf, readEntry, toKeyAt } from '../state/entry.ts'

@@ -1,5 +1,5 @@
 /** Every command of kv.store. */
-import { unknownCommand } from '@base-kv/range/internal'
+import { unknownCommand } from '@base-kv/range'
 import type { Command } from './command.ts'
 import { counterCommands } from './counters.ts'
 import { feedCommands } from './feeds.ts'

@@ -1,8 +1,8 @@
 /** The commands that write several keys atomically. If the keys span ranges, the leader's node runs two-phase commit. */
-import { KvError, limits, needsUpgrade, toKvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { GatewayReply, GatewayRequest } from '@base-kv/server/internal'
-import { keyBytes } from '@base-kv/storage/internal'
+import { KvError, limits, needsUpgrade, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { GatewayReply, GatewayRequest } from '@base-kv/server'
+import { keyBytes } from '@base-kv/storage'
 import { byRange, Caller } from '../caller.ts'
 import { endedLeases } from '../expiry/leases.ts'
 import { batches, checkKey, checkValue, EMPTY, KvCommand, type KvLimits, overLimit } from '../kv-commands.ts'

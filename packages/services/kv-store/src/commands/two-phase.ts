@@ -1,7 +1,7 @@
 /** The steps of a transaction that spans ranges. docs/internals/transactions.md describes them. */
-import { KvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { featureLevels } from '@base-kv/range/internal'
+import { KvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { featureLevels } from '@base-kv/range'
 import { KvCommand } from '../kv-commands.ts'
 import { abort, decide, finish, forget, prepare, preparedPart } from '../txn/txn-apply.ts'
 import { amendIntent, decodeDecision, decodeIntent, encodeIntent } from '../txn/txn-table.ts'

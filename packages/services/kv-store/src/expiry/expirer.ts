@@ -1,6 +1,6 @@
 /** Decides when keys have expired, and has the ranges that this node leads delete them through the log. */
-import type { Clock } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import type { Clock } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import { byRange, type Caller, retryLater } from '../caller.ts'
 import { KvCommand } from '../kv-commands.ts'
 import type { LedRange } from '../led-range.ts'

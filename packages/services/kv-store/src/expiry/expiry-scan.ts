@@ -1,6 +1,6 @@
 /** Finds the expiring keys of one replica that the queue does not hold: after a start, a snapshot or an overflow. */
-import { type Clock, sleep, type StoreId, type Timers } from '@base-kv/base/internal'
-import { keyBytes, type Pair } from '@base-kv/storage/internal'
+import { type Clock, sleep, type StoreId, type Timers } from '@base-kv/base'
+import { keyBytes, type Pair } from '@base-kv/storage'
 import type { Caller } from '../caller.ts'
 import type { KvReplica } from '../kv-replica.ts'
 import type { LedRange } from '../led-range.ts'

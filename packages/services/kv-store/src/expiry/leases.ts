@@ -1,5 +1,5 @@
 /** Asks the ranges that hold leases whether they have ended. An ended lease never returns, because revisions only rise. */
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 import type { Caller } from '../caller.ts'
 import { KvQuery } from '../kv-commands.ts'
 import { byKey } from '../spans.ts'

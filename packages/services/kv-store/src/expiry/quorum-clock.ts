@@ -1,5 +1,5 @@
 /** Wall-clock time as a majority of a range's voters see it, so that one wrong clock cannot end a TTL early. */
-import type { Clock, StoreId, Timers } from '@base-kv/base/internal'
+import type { Clock, StoreId, Timers } from '@base-kv/base'
 import { VoterWait } from './voter-wait.ts'
 
 /** TTLs up to this length are measured only by monotonic clocks, and start again if all replicas restart together. */

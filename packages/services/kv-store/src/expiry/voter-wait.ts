@@ -1,5 +1,5 @@
 /** The bounded wait of reads for something that a replica must ask its range's voters before it can report a TTL. */
-import { type Timers, withResolvers } from '@base-kv/base/internal'
+import { type Timers, withResolvers } from '@base-kv/base'
 
 const WAIT_MAX_MS = 600
 /** A node that has just started connects to its peers during the wait. */

@@ -2,7 +2,7 @@
  * How long ago, at least, a replica's keys were written, in monotonic time. It is learned from the replica's own counter
  * and from other replicas, so that a restart or a snapshot does not start short TTLs again.
  */
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 import { clip, holds, type Mark, type Span, spanId, toBoundary, toSpan } from '../spans.ts'
 import { MONOTONIC_TTL_MAX_MS } from './quorum-clock.ts'
 

@@ -1,9 +1,9 @@
 /** The calls AwaitLock and AwaitTurn. Each polls the leader's queue on behalf of one waiter, and leaves it when the call ends. */
 import { randomUUID } from 'node:crypto'
-import { KvError, limits, sleep, type Timers, toKvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { ServerStreamHandler } from '@base-kv/rpc/internal'
-import type { Gateway } from '@base-kv/server/internal'
+import { KvError, limits, sleep, type Timers, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { ServerStreamHandler } from '@base-kv/rpc'
+import type { Gateway } from '@base-kv/server'
 import { Caller, retryLater } from '../caller.ts'
 import { checkKey, decodeRequest, KV_STORE, requireKvStore } from '../kv-commands.ts'
 import { toKey, toSpan } from '../spans.ts'

@@ -10,11 +10,11 @@
  * An instance with `turnPolicy` orders the turns of transactions at hot keys.
  * A waiter for a turn may name a span. It is queued at the span's first key, and ordered by ticket with all waiters in the span.
  */
-import { type Clock, KvError, limits, type Timers } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { RangeReader } from '@base-kv/range/internal'
-import { idleAnswers } from '@base-kv/server/internal'
-import { keyBytes } from '@base-kv/storage/internal'
+import { type Clock, KvError, limits, type Timers } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { RangeReader } from '@base-kv/range'
+import { idleAnswers } from '@base-kv/server'
+import { keyBytes } from '@base-kv/storage'
 import { EMPTY, outside } from '../kv-commands.ts'
 import { firstIndex, holds, joinOverlapping, overlaps, type Span, successor, toKey } from '../spans.ts'
 import type { Answer } from '../waiters.ts'

@@ -1,7 +1,7 @@
 /** How the queues for locks differ from those for the turns of transactions. */
-import { limits } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
-import type { RangeReader } from '@base-kv/range/internal'
+import { limits } from '@base-kv/base'
+import type { v1 } from '@base-kv/protocol'
+import type { RangeReader } from '@base-kv/range'
 import { type Span, toSpan } from '../spans.ts'
 
 /**

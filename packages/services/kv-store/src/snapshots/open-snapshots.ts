@@ -1,5 +1,5 @@
 /** The snapshots of which one store holds views, and the limits on their number, space and age. */
-import { type Clock, KvError, limits, type StoreId } from '@base-kv/base/internal'
+import { type Clock, KvError, limits, type StoreId } from '@base-kv/base'
 import type { Span } from '../spans.ts'
 import type { PinnedPart } from './pinned-part.ts'
 

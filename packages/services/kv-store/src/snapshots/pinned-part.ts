@@ -1,8 +1,8 @@
 /** One range's keys in a snapshot: a read view, overlaid with the writes that had committed but were not finished. */
-import { type Clock, limits } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { DetachedRecords } from '@base-kv/range/internal'
-import { getMany, keyBytes, type Values, type Pair, type PairMeta, type RangeView } from '@base-kv/storage/internal'
+import { type Clock, limits } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { DetachedRecords } from '@base-kv/range'
+import { getMany, keyBytes, type Values, type Pair, type PairMeta, type RangeView } from '@base-kv/storage'
 import { type Checkpoint, requestedBy } from '../expiry/write-times.ts'
 import type { KvReplica, KvReplicaDeps } from '../kv-replica.ts'
 import { clip, compareText, firstIndex, holds, type Span, successor, toBoundary, toKey, toSpan } from '../spans.ts'

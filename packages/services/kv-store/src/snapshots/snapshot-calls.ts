@@ -1,8 +1,8 @@
 /** The calls OpenSnapshot, ReadSnapshot, RenewSnapshot and CloseSnapshot. */
-import { toKvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { CallContext, ServiceTable, UnaryHandler } from '@base-kv/rpc/internal'
-import type { GatewayRequest } from '@base-kv/server/internal'
+import { toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { CallContext, ServiceTable, UnaryHandler } from '@base-kv/rpc'
+import type { GatewayRequest } from '@base-kv/server'
 import { decodeRequest, requireKvStore } from '../kv-commands.ts'
 import type { Scans } from '../scans.ts'
 import type { Snapshots } from './snapshots.ts'

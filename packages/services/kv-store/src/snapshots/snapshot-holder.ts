@@ -1,8 +1,8 @@
 /** A leader's part in opening a snapshot: it pins views of its ranges, under the same hold as for a backup. */
 import { randomUUID } from 'node:crypto'
-import { KvError, type StoreId, storeId, type Timers } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { BackupHold, Range, RangeReader } from '@base-kv/range/internal'
+import { KvError, type StoreId, storeId, type Timers } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { BackupHold, Range, RangeReader } from '@base-kv/range'
 import { EMPTY, outside } from '../kv-commands.ts'
 import { KvCoprocessor } from '../kv-coprocessor.ts'
 import type { KvReplica } from '../kv-replica.ts'

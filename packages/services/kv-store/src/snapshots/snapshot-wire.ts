@@ -1,8 +1,8 @@
 /** The names of snapshots, and the messages and errors that their stores share. */
-import { KvError, parseStoreId, type StoreId } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { Gateway, GatewayRequest } from '@base-kv/server/internal'
-import { keyBytes } from '@base-kv/storage/internal'
+import { KvError, parseStoreId, type StoreId } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { Gateway, GatewayRequest } from '@base-kv/server'
+import { keyBytes } from '@base-kv/storage'
 import { EMPTY, KV_STORE } from '../kv-commands.ts'
 import { toKey } from '../spans.ts'
 import type { Decision, TxnId } from '../txn/txn-table.ts'

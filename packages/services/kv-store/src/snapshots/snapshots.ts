@@ -1,8 +1,8 @@
 /** A node's read snapshots. It serves the calls of any client, and passes each on to the store that holds the view. */
-import { KvError, limits, type StoreId, type Timers, toKvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { RangeReader } from '@base-kv/range/internal'
-import type { Deadline, Gateway, GatewayRequest } from '@base-kv/server/internal'
+import { KvError, limits, type StoreId, type Timers, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { RangeReader } from '@base-kv/range'
+import type { Deadline, Gateway, GatewayRequest } from '@base-kv/server'
 import { checkKey, decodeRequest, EMPTY, KV_STORE, KvQuery, outside } from '../kv-commands.ts'
 import type { KvReplica } from '../kv-replica.ts'
 import { holds, type Span, toSpan } from '../spans.ts'

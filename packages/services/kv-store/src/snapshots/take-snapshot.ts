@@ -3,10 +3,10 @@
  * the transactions that this finds committed, show one instant.
  */
 import { randomInt, randomUUID } from 'node:crypto'
-import { type Clock, KvError, sleep, type StoreId, storeId, type Timers, toKvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { Deadline, Gateway } from '@base-kv/server/internal'
-import { keyBytes } from '@base-kv/storage/internal'
+import { type Clock, KvError, sleep, type StoreId, storeId, type Timers, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { Deadline, Gateway } from '@base-kv/server'
+import { keyBytes } from '@base-kv/storage'
 import { Caller } from '../caller.ts'
 import { KV_STORE, KvQuery } from '../kv-commands.ts'
 import { clip, compareText, holds, type Span, tiles, toBoundary, toKey, toSpan } from '../spans.ts'

@@ -1,6 +1,6 @@
 /** Adds to the decimal integer in a key. Apply depends on all of this, so changing it needs a new feature level. */
-import { counterSum, KvError, parseCounter } from '@base-kv/base/internal'
-import type { RangeReader } from '@base-kv/range/internal'
+import { counterSum, KvError, parseCounter } from '@base-kv/base'
+import type { RangeReader } from '@base-kv/range'
 import { checkTtl } from '../kv-commands.ts'
 import { expiryVersion, type Lifetime, lifetimeOf, readEntry, startLifetime } from './entry.ts'
 

@@ -1,7 +1,7 @@
 /** A stored pair as kv.store sees it: a value, a revision and perhaps a lifetime. */
-import { v1 } from '@base-kv/protocol/internal'
-import type { RangeReader } from '@base-kv/range/internal'
-import { isPlain, type Key, keyBytes, type PairMeta, type VersionedValue } from '@base-kv/storage/internal'
+import { v1 } from '@base-kv/protocol'
+import type { RangeReader } from '@base-kv/range'
+import { isPlain, type Key, keyBytes, type PairMeta, type VersionedValue } from '@base-kv/storage'
 import { toKey } from '../spans.ts'
 
 export interface KeyAt {

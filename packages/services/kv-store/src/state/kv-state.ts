@@ -4,8 +4,8 @@
  *
  * Invariant: the counter of the range that holds a key never falls, and is at least the key's revision.
  */
-import { v1 } from '@base-kv/protocol/internal'
-import type { RangeWriter, ServiceRecords } from '@base-kv/range/internal'
+import { v1 } from '@base-kv/protocol'
+import type { RangeWriter, ServiceRecords } from '@base-kv/range'
 import { EMPTY } from '../kv-commands.ts'
 import { END, type Span } from '../spans.ts'
 import { TxnTable } from '../txn/txn-table.ts'

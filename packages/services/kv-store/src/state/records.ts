@@ -1,5 +1,5 @@
-import { KvError } from '@base-kv/base/internal'
-import type { ServiceRecords } from '@base-kv/range/internal'
+import { KvError } from '@base-kv/base'
+import type { ServiceRecords } from '@base-kv/range'
 
 /** Names of kv.store's service records. The last three are followed by a number. */
 export const RecordName = {

@@ -1,5 +1,5 @@
-import { DetachedRecords } from '@base-kv/range/internal'
-import { keyBytes, type Pair, type PairMeta } from '@base-kv/storage/internal'
+import { DetachedRecords } from '@base-kv/range'
+import { keyBytes, type Pair, type PairMeta } from '@base-kv/storage'
 import { applyIntent } from '../txn/txn-apply.ts'
 import { txnName } from '../txn/txn-table.ts'
 import { KvState, type PairWriter } from './kv-state.ts'

@@ -4,9 +4,9 @@
  * A prepare waits for a lock at length only if the attempt neither holds nor has requested a later key. Such waits cannot
  * form a cycle, so every deadlock includes a short wait, whose expiry fails the attempt with `Conflict`.
  */
-import { KvError, toKvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { keyBytes } from '@base-kv/storage/internal'
+import { KvError, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { keyBytes } from '@base-kv/storage'
 import type { Caller } from '../caller.ts'
 import { KvCommand, KvQuery } from '../kv-commands.ts'
 import { END, holds, type Span, successor, toSpan } from '../spans.ts'

@@ -1,6 +1,6 @@
 /** Validates a transaction before it is logged. */
-import { KvError, limits } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { KvError, limits } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import { checkKey, checkRevision, checkTtl, checkValue, type KvLimits, overLimit } from '../kv-commands.ts'
 import { holds } from '../spans.ts'
 import { checkIncrement } from '../state/counter.ts'

@@ -1,5 +1,5 @@
 /** What a coordinator has learned about lock conflicts. It affects only how fast transactions commit. */
-import type { Clock } from '@base-kv/base/internal'
+import type { Clock } from '@base-kv/base'
 import { anchorsOf, type Txn } from './txn.ts'
 
 const CONTENDED_MS = 10_000

@@ -1,8 +1,8 @@
 /** Runs two-phase commit for transactions that span ranges or check spans, on the node that leads the home range. */
-import { type Clock, KvError, type Timers, toKvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { Blocked, type Gateway, type GatewayReply, type GatewayRequest } from '@base-kv/server/internal'
-import { keyBytes } from '@base-kv/storage/internal'
+import { type Clock, KvError, type Timers, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { Blocked, type Gateway, type GatewayReply, type GatewayRequest } from '@base-kv/server'
+import { keyBytes } from '@base-kv/storage'
 import { Caller, retryLater } from '../caller.ts'
 import { EMPTY, KV_STORE, KvCommand } from '../kv-commands.ts'
 import { type Span, toSpan } from '../spans.ts'

@@ -2,7 +2,7 @@
  * Lets the finish and forget commands of cross-range transactions share the range's next log entry, unless a request is
  * waiting for them. It affects only when the leader proposes them.
  */
-import type { Clock, Timers } from '@base-kv/base/internal'
+import type { Clock, Timers } from '@base-kv/base'
 import { KvCommand } from '../kv-commands.ts'
 import { decodeDecision, type TxnTable } from './txn-table.ts'
 import { writtenKeys } from './txn.ts'

@@ -1,7 +1,7 @@
 /** What the writes of a transaction leave in their keys. */
-import { KvError, showBytesShort } from '@base-kv/base/internal'
-import type { RangeReader } from '@base-kv/range/internal'
-import { keyBytes } from '@base-kv/storage/internal'
+import { KvError, showBytesShort } from '@base-kv/base'
+import type { RangeReader } from '@base-kv/range'
+import { keyBytes } from '@base-kv/storage'
 import { type Content, incremented, readCounter } from '../state/counter.ts'
 import { startLifetime } from '../state/entry.ts'
 import { bothBranches, type Txn, type Write } from './txn.ts'

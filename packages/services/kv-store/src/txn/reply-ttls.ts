@@ -2,10 +2,10 @@
  * Corrects the TTLs in the reply to a transaction. Apply must be deterministic, so it can only subtract the logged time
  * from the stored deadline, whereas keys expire by timers and the voters' clocks. Ordinary gets report those.
  */
-import { type Timers, withResolvers } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { Deadline, Gateway, GatewayReply, GatewayRequest } from '@base-kv/server/internal'
-import { keyBytes } from '@base-kv/storage/internal'
+import { type Timers, withResolvers } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { Deadline, Gateway, GatewayReply, GatewayRequest } from '@base-kv/server'
+import { keyBytes } from '@base-kv/storage'
 import { KvQuery } from '../kv-commands.ts'
 import { branchOf, decodeTxn, writtenKeys } from './txn.ts'
 

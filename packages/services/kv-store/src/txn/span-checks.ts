@@ -2,10 +2,10 @@
  * Evaluates the span checks of a transaction. Apply can read only single keys, so the coordinator reads each span after
  * the prepares have locked it. No key there can change until the attempt ends.
  */
-import { KvError, limits } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { RangeReader } from '@base-kv/range/internal'
-import { keyBytes } from '@base-kv/storage/internal'
+import { KvError, limits } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { RangeReader } from '@base-kv/range'
+import { keyBytes } from '@base-kv/storage'
 import { outside } from '../kv-commands.ts'
 import { clip, holds, type Span, successor, toBoundary, toKey, toSpan } from '../spans.ts'
 import { FIRST_META } from '../state/entry.ts'

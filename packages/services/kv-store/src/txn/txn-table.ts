@@ -1,8 +1,8 @@
 /** The cross-range transactions in progress at one range: intents on its keys, and decisions whose home key it holds. */
-import { PendingMap } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { ServiceRecords } from '@base-kv/range/internal'
-import { keyBytes } from '@base-kv/storage/internal'
+import { PendingMap } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { ServiceRecords } from '@base-kv/range'
+import { keyBytes } from '@base-kv/storage'
 import { EMPTY } from '../kv-commands.ts'
 import { LastDecoded } from '../last-decoded.ts'
 import { END, holds, type Span, spanId, toBoundary, toKey, toSpan } from '../spans.ts'

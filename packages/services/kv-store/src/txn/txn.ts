@@ -1,7 +1,7 @@
 /** A transaction request: decoding, and the part of it that falls into a span. */
-import { KvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { keyBytes } from '@base-kv/storage/internal'
+import { KvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { keyBytes } from '@base-kv/storage'
 import { MONOTONIC_TTL_MAX_MS } from '../expiry/quorum-clock.ts'
 import { batches, EMPTY, KvCommand, tryDecode } from '../kv-commands.ts'
 import { LastDecoded } from '../last-decoded.ts'

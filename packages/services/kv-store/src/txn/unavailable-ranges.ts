@@ -3,7 +3,7 @@
  * is slow is accompanied by a linearizable read, which a range that is only busy or locked answers promptly. If the read
  * is slow too, the attempt is aborted, and later ones wait for that range before they lock anything.
  */
-import { type Clock, KvError, type Timers } from '@base-kv/base/internal'
+import { type Clock, KvError, type Timers } from '@base-kv/base'
 import type { Caller } from '../caller.ts'
 import { EMPTY, KvQuery } from '../kv-commands.ts'
 import { END, type Span, spanId } from '../spans.ts'

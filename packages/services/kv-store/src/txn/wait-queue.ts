@@ -5,8 +5,8 @@
  * Every command waits for conflicting locks, including those of prepares that are proposed but not applied. Only a prepare also
  * waits for older waiters: any other command takes no lock, so it cannot delay them.
  */
-import { type Clock, limits, type Timers } from '@base-kv/base/internal'
-import { Queued } from '@base-kv/server/internal'
+import { type Clock, limits, type Timers } from '@base-kv/base'
+import { Queued } from '@base-kv/server'
 import { firstIndex, holds, type Span, spanId } from '../spans.ts'
 import { StalledLocks } from './stalled-locks.ts'
 import type { TxnId, TxnTable } from './txn-table.ts'

@@ -2,8 +2,8 @@
  * A leader's flow control for writes to watched keys. It parks them while they could push out of the history an event
  * that a watch which keeps up has not received. Every reason to wait has a time limit. Nothing here is replicated.
  */
-import type { KvError } from '@base-kv/base/internal'
-import { Blocked } from '@base-kv/server/internal'
+import type { KvError } from '@base-kv/base'
+import { Blocked } from '@base-kv/server'
 import { KvCommand } from '../kv-commands.ts'
 import { firstIndex, type Mark, type Span } from '../spans.ts'
 import type { Intent } from '../txn/txn-table.ts'

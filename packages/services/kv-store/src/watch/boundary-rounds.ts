@@ -2,9 +2,9 @@
  * Finds the transaction boundaries of one watch. A round sends a fence to each range, and ends when the watch has
  * delivered the events that the fences found: every transaction that committed before the round is then complete.
  */
-import { type Clock, KvError, sleep, type Timers, toKvError } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
-import { keyBytes } from '@base-kv/storage/internal'
+import { type Clock, KvError, sleep, type Timers, toKvError } from '@base-kv/base'
+import type { v1 } from '@base-kv/protocol'
+import { keyBytes } from '@base-kv/storage'
 import { clip, type Mark, markToWire, type Span, toBoundary, toKey, toMark, toSpan } from '../spans.ts'
 import type { Cursor } from './cursor.ts'
 import { type RangeCalls, RETRY_PAUSE_MS, retryable } from './range-calls.ts'

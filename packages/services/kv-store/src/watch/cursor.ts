@@ -1,6 +1,6 @@
 /** A watch cursor: for each part of the watched span, the range counter up to which its changes were delivered. */
-import { KvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { KvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import { tryDecode } from '../kv-commands.ts'
 import {
   clip,

@@ -2,8 +2,8 @@
  * Which feeds of a range have connected watches, as its leader knows from their polls. The leader drops other feeds to
  * make room, and refuses a new feed if there are none. Nothing here is replicated.
  */
-import type { KvError } from '@base-kv/base/internal'
-import { Blocked } from '@base-kv/server/internal'
+import type { KvError } from '@base-kv/base'
+import { Blocked } from '@base-kv/server'
 import { retryLater } from '../caller.ts'
 import { clip, holds, type Span, spanId } from '../spans.ts'
 import { type Feed, type FeedExtent, fullness, keyBytesOf, tooManyFeeds } from './feeds.ts'

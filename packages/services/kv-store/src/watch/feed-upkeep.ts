@@ -1,5 +1,5 @@
 /** What the janitor does for the feeds of a range that this node leads. */
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 import type { Caller } from '../caller.ts'
 import { KvCommand } from '../kv-commands.ts'
 import { spanId, toBoundary } from '../spans.ts'

@@ -1,7 +1,7 @@
 /** The spans whose changes a range records, and from which counter on its history of each is complete. */
-import { KvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { featureLevels, type ServiceRecords } from '@base-kv/range/internal'
+import { KvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { featureLevels, type ServiceRecords } from '@base-kv/range'
 import { EMPTY } from '../kv-commands.ts'
 import {
   byKey,

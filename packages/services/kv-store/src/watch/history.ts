@@ -4,9 +4,9 @@
  *
  * Invariant: the pages whose span holds a given key are listed in order of position.
  */
-import { v1 } from '@base-kv/protocol/internal'
-import type { ServiceRecords } from '@base-kv/range/internal'
-import { keyBytes } from '@base-kv/storage/internal'
+import { v1 } from '@base-kv/protocol'
+import type { ServiceRecords } from '@base-kv/range'
+import { keyBytes } from '@base-kv/storage'
 import { EMPTY } from '../kv-commands.ts'
 import {
   byKey,

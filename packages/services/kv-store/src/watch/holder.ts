@@ -2,8 +2,8 @@
  * The watches of one span on one node. To the leaders they are a single holder of the feed: its polls and reports show
  * that it is connected, and how far its slowest watch has read.
  */
-import type { Clock } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import type { Clock } from '@base-kv/base'
+import type { v1 } from '@base-kv/protocol'
 import { type Mark, type Span, spanId, toBoundary } from '../spans.ts'
 import type { RangeCalls } from './range-calls.ts'
 

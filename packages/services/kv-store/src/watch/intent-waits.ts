@@ -2,7 +2,7 @@
  * Polls that must see every transaction that committed before they arrived. Each waits only for the intents that it
  * found, so it cannot starve and need not hold back new ones.
  */
-import type { KvError, Timers } from '@base-kv/base/internal'
+import type { KvError, Timers } from '@base-kv/base'
 import { locked } from '../kv-commands.ts'
 import { holds, type Span } from '../spans.ts'
 import type { TxnId } from '../txn/txn-table.ts'

@@ -1,6 +1,6 @@
 /** Writes the pages of a watch to its client, and judges whether the client keeps up. */
-import type { Clock, Timers } from '@base-kv/base/internal'
-import type { ReplyStream } from '@base-kv/rpc/internal'
+import type { Clock, Timers } from '@base-kv/base'
+import type { ReplyStream } from '@base-kv/rpc'
 import { BYTES_PER_CREDIT_MS, IDLE_CREDIT_RATE } from './wait-credit.ts'
 
 export interface PageWriterDeps {

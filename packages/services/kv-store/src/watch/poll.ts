@@ -1,7 +1,7 @@
 /** A leader's answer to a watch poll. Events, counter, boundary and read view are all taken in one synchronous step. */
-import { KvError, limits } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { RangeReader } from '@base-kv/range/internal'
+import { KvError, limits } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { RangeReader } from '@base-kv/range'
 import { outside } from '../kv-commands.ts'
 import {
   clip,

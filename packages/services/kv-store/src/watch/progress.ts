@@ -2,7 +2,7 @@
  * What a watch has delivered. Changes and initial keys advance independently: the history delivers every change after
  * the counter at which the watch began, and the scan delivers the keys that have not changed since.
  */
-import type { v1 } from '@base-kv/protocol/internal'
+import type { v1 } from '@base-kv/protocol'
 import { clip, END, holds, type Mark, setMark, type Span, toMark } from '../spans.ts'
 import { type Cursor, type PageSpan, UNSCANNED } from './cursor.ts'
 

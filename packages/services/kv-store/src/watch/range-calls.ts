@@ -7,10 +7,10 @@ import {
   sleep,
   type Timers,
   toKvError,
-} from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { Gateway } from '@base-kv/server/internal'
-import { keyBytes } from '@base-kv/storage/internal'
+} from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { Gateway } from '@base-kv/server'
+import { keyBytes } from '@base-kv/storage'
 import { Caller } from '../caller.ts'
 import { KV_STORE, KvCommand, KvQuery } from '../kv-commands.ts'
 import { firstIndex, type Mark, markToWire, type Span, toKey, toMark, toSpan } from '../spans.ts'

@@ -1,6 +1,6 @@
 /** Registers the feed of one watch in its ranges and keeps it refreshed. No range waits for another. */
-import { type Clock, sleep, type Timers } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import { type Clock, sleep, type Timers } from '@base-kv/base'
+import type { v1 } from '@base-kv/protocol'
 import { retryLater } from '../caller.ts'
 import { clip, type Mark, type Span, toBoundary } from '../spans.ts'
 import { interrupted, type RangeCalls, RETRY_PAUSE_MS, RETRY_TIMEOUT_MS, retryable } from './range-calls.ts'

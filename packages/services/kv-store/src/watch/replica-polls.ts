@@ -1,8 +1,8 @@
 /** The watch polls at one replica, and what its leader learns from them. */
-import { type Clock, KvError, type Timers } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { RangeReader } from '@base-kv/range/internal'
-import { Blocked, idleAnswers } from '@base-kv/server/internal'
+import { type Clock, KvError, type Timers } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { RangeReader } from '@base-kv/range'
+import { Blocked, idleAnswers } from '@base-kv/server'
 import { KvCommand, outside } from '../kv-commands.ts'
 import { clip, holds, type Span, toBoundary, toKey, toMark, toSpan } from '../spans.ts'
 import { type Answer, Waiters } from '../waiters.ts'

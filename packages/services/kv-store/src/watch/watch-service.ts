@@ -1,8 +1,8 @@
 /** The Watch call: validation, limits and statistics. */
-import { type Clock, KvError, limits, type Timers } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { ServerStreamHandler } from '@base-kv/rpc/internal'
-import type { Gateway } from '@base-kv/server/internal'
+import { type Clock, KvError, limits, type Timers } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { ServerStreamHandler } from '@base-kv/rpc'
+import type { Gateway } from '@base-kv/server'
 import { decodeRequest, overLimit, requireKvStore } from '../kv-commands.ts'
 import { toSpan } from '../spans.ts'
 import { decodeCursor } from './cursor.ts'

@@ -2,9 +2,9 @@
  * One Watch call on the node that serves it. It long-polls each range of its span independently, and buffers no
  * backlog: while the client does not read, it does not poll, and the changes stay in the ranges' history.
  */
-import { type Clock, type KvError, sleep, type Timers, toKvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { ReplyStream } from '@base-kv/rpc/internal'
+import { type Clock, type KvError, sleep, type Timers, toKvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { ReplyStream } from '@base-kv/rpc'
 import { clip, type Mark, markToWire, overlaps, type Span, toMark, toSpan } from '../spans.ts'
 import { BoundaryRounds } from './boundary-rounds.ts'
 import { type Cursor, encodeCursor, UNSCANNED } from './cursor.ts'

@@ -5,9 +5,9 @@
  * They share one record, kept like an incoming packet under an identifier that no client can use. It takes no room in the
  * queue, needs no feature level, and earlier brokers ignore it. It also holds the cursor of the queue's sender.
  */
-import { KvError } from '@base-kv/base/internal'
-import type { Inboxes } from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { KvError } from '@base-kv/base'
+import type { Inboxes } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
 import { Coalescer } from '../coalescer.ts'
 import type { Link } from '../host.ts'
 import type { MessageMemory } from './message-memory.ts'

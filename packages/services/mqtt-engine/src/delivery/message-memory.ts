@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs'
 import { totalmem } from 'node:os'
 import { getHeapStatistics } from 'node:v8'
-import { assert, usableMemoryBytes } from '@base-kv/base/internal'
+import { assert, usableMemoryBytes } from '@base-kv/base'
 import { bufferedBytes, LARGE_MESSAGE_BYTES } from '../packets/message-limits.ts'
 import type { Packet } from '../packets/packet.ts'
 import { Reservations } from './reservations.ts'

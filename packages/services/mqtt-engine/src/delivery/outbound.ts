@@ -5,7 +5,7 @@ import {
   QUEUED_ID_MAX,
   recordToken,
   type SeenTokens,
-} from '@base-kv/broker-state/internal'
+} from '@base-kv/broker-state'
 import { checkAcknowledgement } from '../packets/acknowledgements.ts'
 import type { ExchangeRecord } from './exchange-record.ts'
 import type { Host, Link } from '../host.ts'

@@ -2,7 +2,7 @@
  * Holds the next messages of a session's queue. Live messages fill it while their sequence numbers have no gap, and reads of the
  * queue fill it otherwise. Everything in it is in the queue too, so it can be emptied at any time.
  */
-import { SlidingList } from '@base-kv/base/internal'
+import { SlidingList } from '@base-kv/base'
 import type { Link } from '../host.ts'
 import { MemoryAccount, type MessageMemory } from './message-memory.ts'
 import { PACKET_BYTES } from '../packets/message-limits.ts'

@@ -4,7 +4,7 @@
  * Progress is stored in rounds of one write each. A message waits for a round only if the store must know that its delivery has
  * begun. The others are sent at once, as far as the stored cursor allows (sent-cursor.ts).
  */
-import { isMembersTopic, QUEUED_ID_MAX } from '@base-kv/broker-state/internal'
+import { isMembersTopic, QUEUED_ID_MAX } from '@base-kv/broker-state'
 import type { ExchangeRecord } from './exchange-record.ts'
 import type { Host, Link } from '../host.ts'
 import type { MessageMemory } from './message-memory.ts'

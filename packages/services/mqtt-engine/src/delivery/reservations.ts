@@ -1,5 +1,5 @@
 /** Lets large calls to the stores run in the order of their arrival, a bounded number of bytes at a time. */
-import { SlidingList } from '@base-kv/base/internal'
+import { SlidingList } from '@base-kv/base'
 import { LARGE_MESSAGE_BYTES } from '../packets/message-limits.ts'
 
 /** A call that takes longer stops counting, so that an unavailable range does not block the others. */

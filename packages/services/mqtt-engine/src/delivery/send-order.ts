@@ -3,7 +3,7 @@
  * message passes those that wait for the client's window. It never passes a retained message of its own topic, which would
  * leave the client with the older value.
  */
-import { SlidingList } from '@base-kv/base/internal'
+import { SlidingList } from '@base-kv/base'
 import type { LinkPacket } from '../packets/packet.ts'
 import { isRetained } from './unreleased-topics.ts'
 

@@ -4,7 +4,7 @@
  *
  * Messages are sent in the order of the queue, an unmarked one only below the stored cursor, and only sent ones are removed.
  */
-import { assert } from '@base-kv/base/internal'
+import { assert } from '@base-kv/base'
 import type { ExchangeRecord } from './exchange-record.ts'
 import type { QueueEntry } from './stored-queue.ts'
 

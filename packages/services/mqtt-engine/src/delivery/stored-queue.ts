@@ -1,6 +1,6 @@
 /** The calls with which a broker reads a session's queue and stores its progress. */
-import { type Inboxes, isUnsupported, usualIdOf } from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { type Inboxes, isUnsupported, usualIdOf } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
 import { bufferedBytes, LARGE_MESSAGE_BYTES } from '../packets/message-limits.ts'
 import { checkOwned, type OwnedSession } from '../sessions/owned-session.ts'
 import type { LivePacket } from '../packets/packet.ts'

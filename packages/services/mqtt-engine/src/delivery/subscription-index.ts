@@ -1,5 +1,5 @@
 /** Finds a connection's subscriptions for a topic. */
-import { matches } from '@base-kv/topics/internal'
+import { matches } from '@base-kv/topics'
 import type { Link } from '../host.ts'
 import type { Packet, Subscription } from '../packets/packet.ts'
 

@@ -6,8 +6,8 @@ import {
   isLongAbsent,
   type Membership,
   membershipOf,
-} from '@base-kv/broker-state/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+} from '@base-kv/broker-state'
+import type { v1 } from '@base-kv/protocol'
 import type { Route } from '../publishing/enqueue.ts'
 import type { FailureDetector } from '../sessions/failure-detector.ts'
 import { brokerOf, DRAIN_MS, type GroupUpkeep, privateFilter, storesJobs } from './group-members.ts'

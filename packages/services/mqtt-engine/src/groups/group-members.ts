@@ -9,8 +9,8 @@ import {
   type Membership,
   memberRoute,
   membersTopic,
-} from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
+} from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
 import type { Route } from '../publishing/enqueue.ts'
 import { MESSAGE_BYTES_MAX } from '../packets/message-limits.ts'
 import type { Client } from '../packets/packet.ts'

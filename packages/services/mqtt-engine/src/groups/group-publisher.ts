@@ -1,6 +1,6 @@
 /** Gives each matching shared subscription one copy of a message, on the private topic of one of its members. */
-import { KvError } from '@base-kv/base/internal'
-import { ADDRESS_LEVELS, type BrokerState, membersTopic, type PublishId } from '@base-kv/broker-state/internal'
+import { KvError } from '@base-kv/base'
+import { ADDRESS_LEVELS, type BrokerState, membersTopic, type PublishId } from '@base-kv/broker-state'
 import type { Dispatched, Dispatcher } from '../publishing/dispatcher.ts'
 import { type Route, topicMatcher } from '../publishing/enqueue.ts'
 import { brokerOf, packetBytesMaxOf, privateFilter } from './group-members.ts'

@@ -9,8 +9,8 @@ import {
   membershipOf,
   membersTopic,
   publishedTopic,
-} from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
+} from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
 import { type Route, topicMatcher } from '../publishing/enqueue.ts'
 import { brokerOf } from './group-members.ts'
 import type { GroupPublisher, SharedMessage } from './group-publisher.ts'

@@ -11,8 +11,8 @@ import {
   INCARNATIONS_PER_MS,
   type BrokerState,
   type Membership,
-} from '@base-kv/broker-state/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+} from '@base-kv/broker-state'
+import type { v1 } from '@base-kv/protocol'
 import type { Route } from '../publishing/enqueue.ts'
 import type { FailureDetector } from '../sessions/failure-detector.ts'
 import { brokerOf, privateFilter } from './group-members.ts'

@@ -1,7 +1,7 @@
 /** Passes a session's jobs on from outside a broker, so that an operator can delete the session even while no broker runs. */
 import { randomUUID } from 'node:crypto'
-import type { BrokerState } from '@base-kv/broker-state/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import type { BrokerState } from '@base-kv/broker-state'
+import type { v1 } from '@base-kv/protocol'
 import { MessageMemory } from '../delivery/message-memory.ts'
 import { Dispatcher } from '../publishing/dispatcher.ts'
 import { FailureDetector } from '../sessions/failure-detector.ts'

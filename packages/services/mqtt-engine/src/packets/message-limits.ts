@@ -1,6 +1,6 @@
 /** Limits that are checked before any part of a message is stored. docs/mqtt.md lists them. */
-import { KvError, limits } from '@base-kv/base/internal'
-import { checkTopic, passingTopicLimits } from '@base-kv/topics/internal'
+import { KvError, limits } from '@base-kv/base'
+import { checkTopic, passingTopicLimits } from '@base-kv/topics'
 import type { LivePacket, Packet } from './packet.ts'
 import { Reason, refusal } from './reasons.ts'
 

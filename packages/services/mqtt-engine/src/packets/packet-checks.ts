@@ -3,7 +3,7 @@
  * connection, or null. Rules that are new in 3.1.1 do not apply to MQTT 3.1 clients.
  */
 import { isUtf8 } from 'node:buffer'
-import { checkFilter, checkName, passingTopicLimits } from '@base-kv/topics/internal'
+import { checkFilter, checkName, passingTopicLimits } from '@base-kv/topics'
 import type { IConnectPacket, Packet as ParsedPacket } from 'mqtt-packet'
 import { checkMessage } from './message-limits.ts'
 import type { Packet } from './packet.ts'

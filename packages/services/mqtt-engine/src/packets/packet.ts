@@ -1,5 +1,5 @@
 /** Packets, clients and subscriptions as the engine sees them. Released brokers store and exchange the same fields. */
-import type { PublishId } from '@base-kv/broker-state/internal'
+import type { PublishId } from '@base-kv/broker-state'
 
 export interface Packet {
   cmd?: string

@@ -1,5 +1,5 @@
 /** The reason codes of MQTT 5. They are kept beside the errors, which applications of a host see as they are. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 
 export const Reason = {
   noSubscriptionExisted: 0x11,

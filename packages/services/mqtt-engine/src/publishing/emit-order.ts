@@ -3,7 +3,7 @@
  * numbering order. A message that waits for an unavailable range then delays those of all other clients. Without such a
  * broker the wait is bounded, because each client's own order does not depend on it.
  */
-import { withResolvers } from '@base-kv/base/internal'
+import { withResolvers } from '@base-kv/base'
 import type { Packet } from '../packets/packet.ts'
 import { type MonitoredBroker, SILENT_HEARTBEATS } from '../sessions/failure-detector.ts'
 import { within } from '../within.ts'

@@ -2,9 +2,9 @@
  * Adds messages to the queues of their subscribers. A route can outlive its subscription if a broker crashes between the
  * two writes of an unsubscribe. The session then refuses that filter, and the client's other matching filters are tried.
  */
-import { allPages, type BrokerState, type PublishId } from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { stateLimits } from '@base-kv/topics/internal'
+import { allPages, type BrokerState, type PublishId } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
+import { stateLimits } from '@base-kv/topics'
 import type { Packet, Subscription } from '../packets/packet.ts'
 import { fromBytes, toBytes } from '../packets/packet-bytes.ts'
 import { atQos, type QueuedCopy } from '../packets/queued-copies.ts'

@@ -2,7 +2,7 @@
  * Gives each publisher one batch in flight; the messages that arrive meanwhile form its next. Concurrent writes could be
  * reordered by a leader change.
  */
-import { KvError, limits } from '@base-kv/base/internal'
+import { KvError, limits } from '@base-kv/base'
 import { PACKET_BYTES, takeBatch } from '../packets/message-limits.ts'
 import type { Client, Done } from '../packets/packet.ts'
 

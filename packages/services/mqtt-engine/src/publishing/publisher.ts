@@ -1,5 +1,5 @@
 /** Publishes a message: retain, match, enqueue, emit, copy to shared subscriptions, then the host's `published`. */
-import type { BrokerState } from '@base-kv/broker-state/internal'
+import type { BrokerState } from '@base-kv/broker-state'
 import type { Dispatched, Dispatcher } from './dispatcher.ts'
 import { topicMatcher } from './enqueue.ts'
 import type { GroupPublisher } from '../groups/group-publisher.ts'

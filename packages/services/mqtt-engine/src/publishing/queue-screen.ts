@@ -3,7 +3,7 @@
  * which the client connected deny it. A later rule may be a mistake that is soon undone, so it applies only when a
  * message is sent.
  */
-import type { v1 } from '@base-kv/protocol/internal'
+import type { v1 } from '@base-kv/protocol'
 import type { Dispatched } from './dispatcher.ts'
 import { isQueuedRoute, type Route } from './enqueue.ts'
 import type { FailureDetector } from '../sessions/failure-detector.ts'

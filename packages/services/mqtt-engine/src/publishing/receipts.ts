@@ -4,8 +4,8 @@
  * broker crash between the two steps duplicates the message.
  */
 import { createHash } from 'node:crypto'
-import { type Inboxes, isUnsupported, type PublishId } from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { type Inboxes, isUnsupported, type PublishId } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
 import type { Packet } from '../packets/packet.ts'
 import { checkOwned, type OwnedSession } from '../sessions/owned-session.ts'
 import { fromBytes, toBytes } from '../packets/packet-bytes.ts'

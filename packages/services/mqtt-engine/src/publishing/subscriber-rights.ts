@@ -2,9 +2,9 @@
  * What the subscriber of a stored subscription may receive. The subscription names its principal, so any broker can apply
  * its current access rules, also while the client is offline.
  */
-import { isMembersTopic, publishedTopic } from '@base-kv/broker-state/internal'
-import type { v1 } from '@base-kv/protocol/internal'
-import { matches } from '@base-kv/topics/internal'
+import { isMembersTopic, publishedTopic } from '@base-kv/broker-state'
+import type { v1 } from '@base-kv/protocol'
+import { matches } from '@base-kv/topics'
 import type { Host, Rights } from '../host.ts'
 import { principalOf } from '../sessions/sessions.ts'
 

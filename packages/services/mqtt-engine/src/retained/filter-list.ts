@@ -1,5 +1,5 @@
 /** Assigns each topic to one of several overlapping filters, without remembering the topics. */
-import { matches } from '@base-kv/topics/internal'
+import { matches } from '@base-kv/topics'
 
 export class FilterList {
   /** The filters, deduplicated. */

@@ -1,6 +1,6 @@
 /** Reads retained messages, and writes them without ordering their delivery. */
-import { allPages, type BrokerState } from '@base-kv/broker-state/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import { allPages, type BrokerState } from '@base-kv/broker-state'
+import type { v1 } from '@base-kv/protocol'
 import type { Packet } from '../packets/packet.ts'
 import { FilterList } from './filter-list.ts'
 import { Coalescer } from '../coalescer.ts'

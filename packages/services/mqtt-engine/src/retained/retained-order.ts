@@ -8,9 +8,9 @@
  * overtaken after all is recognised by its version (retained-versions.ts).
  */
 import { randomBytes } from 'node:crypto'
-import { withResolvers } from '@base-kv/base/internal'
-import { type BrokerState, isUnsupported } from '@base-kv/broker-state/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import { withResolvers } from '@base-kv/base'
+import { type BrokerState, isUnsupported } from '@base-kv/broker-state'
+import type { v1 } from '@base-kv/protocol'
 import type { Host } from '../host.ts'
 import type { Packet } from '../packets/packet.ts'
 import { retainedMessage, type RetainedMessages } from './retained-messages.ts'

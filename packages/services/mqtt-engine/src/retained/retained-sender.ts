@@ -2,8 +2,8 @@
  * Sends one client retained messages from the store, a page at a time and as fast as it accepts them: those of a new
  * subscription, and the current value of a topic on which it was last sent an outdated one.
  */
-import { withResolvers } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import { withResolvers } from '@base-kv/base'
+import type { v1 } from '@base-kv/protocol'
 import type { Host, Link } from '../host.ts'
 import { MQTT_5 } from '../packets/packet-checks.ts'
 import { FilterList } from './filter-list.ts'

@@ -2,7 +2,7 @@
  * Recognises a message that was published with RETAIN and arrives after a newer one of its topic. That can happen when
  * a broker stalls, when two brokers relay through different nodes, and when a QoS 0 message overtakes the queue.
  */
-import { sharedTimes } from '@base-kv/base/internal'
+import { sharedTimes } from '@base-kv/base'
 import type { LivePacket } from '../packets/packet.ts'
 
 /** A broker must forget a version before its tombstone expires, because the topic's next version can then be lower. */

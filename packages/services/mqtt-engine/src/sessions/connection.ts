@@ -1,8 +1,8 @@
 /** One client connection: dispatches its packets, and checks that it still owns its session. */
 import type { Readable } from 'node:stream'
-import { withResolvers } from '@base-kv/base/internal'
-import { type Inboxes, publishedTopic } from '@base-kv/broker-state/internal'
-import { matches } from '@base-kv/topics/internal'
+import { withResolvers } from '@base-kv/base'
+import { type Inboxes, publishedTopic } from '@base-kv/broker-state'
+import { matches } from '@base-kv/topics'
 import type { Link } from '../host.ts'
 import type { LinkPacket, LivePacket, Packet } from '../packets/packet.ts'
 import { Reason, reasonError, violation } from '../packets/reasons.ts'

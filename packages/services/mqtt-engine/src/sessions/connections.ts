@@ -4,8 +4,8 @@
  * predecessor even if its broker is paused or partitioned.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { CLEAN_EXPIRY_SECONDS } from '@base-kv/broker-state/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import { CLEAN_EXPIRY_SECONDS } from '@base-kv/broker-state'
+import type { v1 } from '@base-kv/protocol'
 import { Connection, type ConnectionDeps } from './connection.ts'
 import type { Host, Link } from '../host.ts'
 import { hasSameOwner, SessionLost } from './owned-session.ts'

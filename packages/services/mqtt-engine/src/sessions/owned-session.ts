@@ -1,5 +1,5 @@
 /** Every connection raises its session's version, and the store refuses calls that carry an older one. */
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 import { Reason, withReason } from '../packets/reasons.ts'
 
 export interface OwnedSession {

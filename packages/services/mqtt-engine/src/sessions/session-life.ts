@@ -10,8 +10,8 @@ import {
   isQueueMaxRaised,
   QUEUE_MAX_RAISE,
   queueMaxOf,
-} from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
+} from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
 import type { DeparturesScan } from '../groups/departures.ts'
 import { readRecord, type Recorded } from '../delivery/exchange-record.ts'
 import type { FailureDetector } from './failure-detector.ts'

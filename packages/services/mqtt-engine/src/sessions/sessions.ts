@@ -2,10 +2,10 @@
  * Sessions and subscriptions in the cluster. A subscription is written to the session first, which returns a version for
  * its route. Route changes can therefore be applied in any order.
  */
-import { toKvError } from '@base-kv/base/internal'
-import { type BrokerState, routesOfSession } from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { stateLimits } from '@base-kv/topics/internal'
+import { toKvError } from '@base-kv/base'
+import { type BrokerState, routesOfSession } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
+import { stateLimits } from '@base-kv/topics'
 import type { Subscription } from '../packets/packet.ts'
 import { checkOwned, hasSameOwner, type OwnedSession, SessionLost } from './owned-session.ts'
 import { fromBytes, toBytes } from '../packets/packet-bytes.ts'

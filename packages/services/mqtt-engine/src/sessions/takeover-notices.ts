@@ -2,8 +2,8 @@
  * Tells another broker that one of its connections has lost its session. A broker that announces `handsOver` answers when
  * the packets of that connection have taken effect and its session is released.
  */
-import { isCleanSession } from '@base-kv/broker-state/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import { isCleanSession } from '@base-kv/broker-state'
+import type { v1 } from '@base-kv/protocol'
 import type { FailureDetector } from './failure-detector.ts'
 import type { Host } from '../host.ts'
 import type { Packet } from '../packets/packet.ts'

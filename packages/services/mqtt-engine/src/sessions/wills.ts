@@ -2,8 +2,8 @@
  * Stores and publishes wills. Each is stored with its client's session and names the owning broker. When a broker dies,
  * the others scan for its wills, and exactly one of them claims each. A delayed will stays stored while its owner waits.
  */
-import { allPages, type BrokerState } from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { allPages, type BrokerState } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
 import type { Host } from '../host.ts'
 import type { Client, LivePacket, Packet } from '../packets/packet.ts'
 import type { FailureDetector } from './failure-detector.ts'

@@ -1,7 +1,7 @@
 /** Clients that publish at about the same time share Raft entries. All times are simulated. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect } from '@jest/globals'
-import { InboxCommand } from '@base-kv/broker-state/internal'
+import { InboxCommand } from '@base-kv/broker-state'
 import { test } from '@base-kv/sim/stores'
 import { publish } from '../test-client.ts'
 import type { StartServices } from './host.ts'

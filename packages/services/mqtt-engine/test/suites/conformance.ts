@@ -1,10 +1,10 @@
 /** The numbered statements of MQTT 3.1.1 that bind a server. docs/mqtt.md lists the exceptions. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { currentSimulation, test } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
-import { CONNECT_BYTES_MAX } from '../../src/internal.ts'
+import { until } from '@base-kv/test-kit'
+import { CONNECT_BYTES_MAX } from '../../src/index.ts'
 import {
   CLEAN,
   connect,

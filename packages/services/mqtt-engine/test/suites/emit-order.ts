@@ -1,5 +1,5 @@
 import { expect } from '@jest/globals'
-import { withResolvers } from '@base-kv/base/internal'
+import { withResolvers } from '@base-kv/base'
 import { sleep, test } from '@base-kv/sim/stores'
 import { publish } from '../test-client.ts'
 import type { StartServices } from './host.ts'

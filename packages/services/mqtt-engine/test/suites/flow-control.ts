@@ -1,10 +1,10 @@
 /** Every path that sends or buffers has a bound, and a slow client gets what fits within it. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, jest } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { test } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
-import { BURST_BYTES_MAX, retainedMessage, UNSENT_BYTES_MAX } from '../../src/internal.ts'
+import { until } from '@base-kv/test-kit'
+import { BURST_BYTES_MAX, retainedMessage, UNSENT_BYTES_MAX } from '../../src/index.ts'
 import type { TestClient } from '../test-client.ts'
 import { tenant } from '../stores.ts'
 import { publish, subscribe } from '../test-client.ts'

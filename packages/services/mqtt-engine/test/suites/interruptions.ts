@@ -1,7 +1,7 @@
 /** What a client has sent, and what it was being sent, survives the end of its connection and changes of its subscriptions. */
 import { describe, expect } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
-import { inboxCalls } from '@base-kv/broker-state/internal'
+import { KvError } from '@base-kv/base'
+import { inboxCalls } from '@base-kv/broker-state'
 import { sleep, test } from '@base-kv/sim/stores'
 import { exchange, messages, outcome, send, settle, unsubscribe } from '../exchanges.ts'
 import { CLEAN, connect, connect31, raw, uint16 } from '../raw-packets.ts'

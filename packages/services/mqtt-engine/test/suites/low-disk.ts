@@ -1,6 +1,6 @@
 import { expect } from '@jest/globals'
 import { test } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { publish, subscribe } from '../test-client.ts'
 import type { StartServices } from './host.ts'
 

@@ -1,8 +1,8 @@
 /** A scan for abandoned wills reads every session, so it needs a reason if it is slow. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
-import { inboxCalls, InboxQuery } from '@base-kv/broker-state/internal'
+import { KvError } from '@base-kv/base'
+import { inboxCalls, InboxQuery } from '@base-kv/broker-state'
 import { test } from '@base-kv/sim/stores'
 import type { Broker, StartServices } from './host.ts'
 

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { type CgroupParent, findCgroupParent, groupPath } from '../cgroups.ts'
 import type { Child, Children } from '../children.ts'
 import { percent } from '../report.ts'

@@ -1,5 +1,5 @@
 /** `--suite elastic`: three capped nodes with default settings are saturated, more join, the clients double for a while, and the new nodes are removed again. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import type { Child } from '../children.ts'
 import { fill, pad } from '../load/generator.ts'
 import type { Machine } from '../machine.ts'

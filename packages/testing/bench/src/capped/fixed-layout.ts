@@ -1,5 +1,5 @@
 /** Rearranges the ranges of a cluster whose balancers are off. */
-import { sameBytes } from '@base-kv/base/internal'
+import { sameBytes } from '@base-kv/base'
 import { splitKeys } from '../load/data-set.ts'
 import type { OurSystem } from '../our-cluster.ts'
 import { placeLeaders, rangesOf, splitAt } from '../range-layout.ts'

@@ -1,9 +1,9 @@
 /** The same get and put over HTTP and as unary gRPC calls, to one node. */
 import { once } from 'node:events'
 import { Agent, type IncomingMessage, request } from 'node:http'
-import { KvError } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { openChannel, parseAddress } from '@base-kv/rpc/internal'
+import { KvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { openChannel, parseAddress } from '@base-kv/rpc'
 
 export interface Calls {
   get(): Promise<unknown>

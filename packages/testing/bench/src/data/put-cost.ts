@@ -1,12 +1,12 @@
 /** The CPU cost of an unwatched put at each range level: one replica on disk in this process, without any network. */
-import { type Clock, hostId, silentLog, type Timers } from '@base-kv/base/internal'
-import { KvCommand, KvCoprocessor, KvRuntime } from '@base-kv/kv-store/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { defaultRaftOptions } from '@base-kv/raft/internal'
-import { defaultCompactionOptions } from '@base-kv/range/internal'
-import { openStorage, poolReads } from '@base-kv/storage/internal'
-import { noCopyRates, Store } from '@base-kv/store/internal'
-import { seededRandom, until } from '@base-kv/test-kit/internal'
+import { type Clock, hostId, silentLog, type Timers } from '@base-kv/base'
+import { KvCommand, KvCoprocessor, KvRuntime } from '@base-kv/kv-store'
+import { v1 } from '@base-kv/protocol'
+import { defaultRaftOptions } from '@base-kv/raft'
+import { defaultCompactionOptions } from '@base-kv/range'
+import { openStorage, poolReads } from '@base-kv/storage'
+import { noCopyRates, Store } from '@base-kv/store'
+import { seededRandom, until } from '@base-kv/test-kit'
 import { VALUE_BYTES } from '../call-body.ts'
 
 const IN_FLIGHT = 256

@@ -1,7 +1,7 @@
 /** Time from sending a put to its arrival at each watcher. Both systems get one gRPC stream per watcher, on the leader. */
-import { keyAfter, withResolvers } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { openChannel, type RpcChannel } from '@base-kv/rpc/internal'
+import { keyAfter, withResolvers } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import { openChannel, type RpcChannel } from '@base-kv/rpc'
 import { percentile } from '../statistics.ts'
 import type { System } from '../system.ts'
 

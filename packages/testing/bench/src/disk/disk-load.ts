@@ -1,6 +1,6 @@
 /** The workloads of the suite `disk`, and the bystander that runs beside them. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { keyOf, smallKey } from '../fill-load.ts'
 import type { Connection } from '../load/connection.ts'
 import { uniform } from '../load/data-set.ts'

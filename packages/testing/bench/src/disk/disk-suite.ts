@@ -1,6 +1,6 @@
 /** `--suite disk`: reads and writes of more data than the nodes' memory limit, which includes their page cache. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { KvError, toKvError } from '@base-kv/base/internal'
+import { KvError, toKvError } from '@base-kv/base'
 import type { Children } from '../children.ts'
 import { startEtcd } from '../etcd-cluster.ts'
 import { fillPairs, type FillStep } from '../fill-load.ts'

@@ -1,5 +1,5 @@
 /** The data of the suite `disk`, and the record of what each key must hold. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { KEY_BYTES, keyOf, noise } from '../fill-load.ts'
 
 /** etcd keeps an index of all keys in memory. With smaller values, that index would take most of the memory limit. */

@@ -2,7 +2,7 @@
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
 import { extname, join } from 'node:path'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import type { Machine } from '../machine.ts'
 import { type Work, workOf } from '../metrics.ts'
 import type { BenchOptions } from '../options.ts'

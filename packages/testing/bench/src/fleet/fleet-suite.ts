@@ -1,7 +1,7 @@
 /** `--suite fleet`: what thousands of devices that act together cost a broker, the nodes and their other users. */
 import { randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import type { Machine } from '../machine.ts'
 import { scrapeSwept } from '../metrics.ts'
 import { PAYLOAD } from '../mqtt/mqtt-load.ts'

@@ -1,7 +1,7 @@
 /** The load generator for both systems. It opens one connection to each node and uses them in rotation. */
 import { randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { KEY_BYTES, VALUE_BYTES } from '../call-body.ts'
 import { percentile } from '../statistics.ts'
 import { BATCH_PUTS, type BatchShape, type CallKind } from '../suites.ts'

@@ -1,7 +1,7 @@
 /** `--suite mqtt`: two brokers on three base-kv nodes, alternately with two aedes brokers on one Redis that syncs every write. */
 import { existsSync, readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { freePorts } from '@base-kv/test-kit/internal'
+import { freePorts } from '@base-kv/test-kit'
 import type { Child, Children } from '../children.ts'
 import type { Machine } from '../machine.ts'
 import { type BenchOptions, mqttCases } from '../options.ts'

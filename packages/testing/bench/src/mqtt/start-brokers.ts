@@ -1,7 +1,7 @@
 /** Starts MQTT brokers on a cluster or on Redis. */
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { freePorts } from '@base-kv/test-kit/internal'
+import { freePorts } from '@base-kv/test-kit'
 import type { Child, Children } from '../children.ts'
 import { anyDebugPort } from '../kept-memory.ts'
 import { cpuSeconds } from '../process-stat.ts'

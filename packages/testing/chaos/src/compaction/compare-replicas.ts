@@ -1,6 +1,6 @@
 /** The final comparison: every key on every voter of every range, by scan and by get, against the model. */
-import { toKvError } from '@base-kv/base/internal'
-import type { TemporaryCluster } from '@base-kv/cli/internal'
+import { toKvError } from '@base-kv/base'
+import type { TemporaryCluster } from '@base-kv/cli'
 import type { KvClient } from '@base-kv/client/internal'
 import { sharedClock } from '../shared-clock.ts'
 import { type Deadline, hasPassed, whyLagging, scanOwn, waitFor } from '../health.ts'

@@ -1,8 +1,8 @@
 /** Follows LevelDB's compactions of each node's data: how deep they reach, and whether one divides a key between two tables. */
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { dataPath } from '@base-kv/cli/internal'
-import { dividedKeys } from '@base-kv/storage/internal'
+import { dataPath } from '@base-kv/cli'
+import { dividedKeys } from '@base-kv/storage'
 
 /**
  * The deepest level that a finished compaction wrote to; 0 if there was none. The deepest level that holds a table

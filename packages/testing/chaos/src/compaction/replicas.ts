@@ -1,9 +1,9 @@
 /** Reads from one particular replica, whether or not it is the leader. */
-import { contains } from '@base-kv/base/internal'
+import { contains } from '@base-kv/base'
 import type { KvClient } from '@base-kv/client/internal'
-import { clusterView, type RangeView } from '@base-kv/health/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { openChannel } from '@base-kv/rpc/internal'
+import { clusterView, type RangeView } from '@base-kv/health'
+import { v1 } from '@base-kv/protocol'
+import { openChannel } from '@base-kv/rpc'
 import type { KeyState } from './model.ts'
 import { decodeValue } from './values.ts'
 

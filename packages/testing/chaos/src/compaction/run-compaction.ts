@@ -1,7 +1,7 @@
 /** The compaction and corruption profiles: overwrites and deletes under open read views and faults, checked against a model. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { KvError } from '@base-kv/base/internal'
-import type { TemporaryCluster } from '@base-kv/cli/internal'
+import { KvError } from '@base-kv/base'
+import type { TemporaryCluster } from '@base-kv/cli'
 import { type KvClient, openClient } from '@base-kv/client/internal'
 import { Nemesis } from '../nemesis.ts'
 import { countConsistencyChecks, problemsInLogs } from '../node-logs.ts'

@@ -1,9 +1,9 @@
 /** The concurrent clients of the compaction profile: a writer, readers, a slow scan and backups. */
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { KvError, type KvErrorCode, type Random, toKvError } from '@base-kv/base/internal'
+import { KvError, type KvErrorCode, type Random, toKvError } from '@base-kv/base'
 import type { KvClient } from '@base-kv/client/internal'
-import { seededRandom } from '@base-kv/test-kit/internal'
+import { seededRandom } from '@base-kv/test-kit'
 import type { BitFlips } from '../bit-flips.ts'
 import { sharedClock } from '../shared-clock.ts'
 import { takeBackup } from './backup.ts'

@@ -5,7 +5,7 @@
  * table boundaries. A mistake in compacting those tables is visible only until the key is written again. Each round
  * therefore overwrites a few hot keys, deletes most of them, and leaves them alone for many rounds.
  */
-import type { Random } from '@base-kv/base/internal'
+import type { Random } from '@base-kv/base'
 import { LETTERS } from '../letters.ts'
 
 export interface PlannedWrite {

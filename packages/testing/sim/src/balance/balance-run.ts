@@ -2,9 +2,9 @@
  * One balancer run: a random cluster goes through a series of events, and must converge to the right layout after each. Every
  * store runs the real controller and balancers, on a view that gossip delays.
  */
-import { builtInFactories } from '@base-kv/balancers/internal'
-import type { Random } from '@base-kv/base/internal'
-import type { Command } from '@base-kv/landscape/internal'
+import { builtInFactories } from '@base-kv/balancers'
+import type { Random } from '@base-kv/base'
+import type { Command } from '@base-kv/landscape'
 import { type CommandResult, configure, FactoryRegistry } from '@base-kv/runtime/internal'
 import {
   commandText,
@@ -17,7 +17,7 @@ import {
   seededRandom,
   VirtualTime,
   voterCounts,
-} from '@base-kv/test-kit/internal'
+} from '@base-kv/test-kit'
 import { type ClusterEvent, clusterEvents } from './events.ts'
 import { leastChanges } from './least-changes.ts'
 

@@ -2,9 +2,9 @@
  * One run of the default balancers of a random service, with large data and partly full disks. No move may fill a disk beyond 90%,
  * the copying must end after each event, and a store that is gone or keeps crashing must lose the replicas for which others have room.
  */
-import { builtInFactories } from '@base-kv/balancers/internal'
+import { builtInFactories } from '@base-kv/balancers'
 import { configure, FactoryRegistry } from '@base-kv/runtime/internal'
-import { commandText, ModelNodes, seededRandom, VirtualTime } from '@base-kv/test-kit/internal'
+import { commandText, ModelNodes, seededRandom, VirtualTime } from '@base-kv/test-kit'
 import { DiskCluster } from './disk-cluster.ts'
 import { type ClusterEvent, storeEvents, type StoreSite } from './events.ts'
 

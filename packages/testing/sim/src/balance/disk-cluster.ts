@@ -1,7 +1,7 @@
 /** A model cluster whose replicas fill disks. Like real stores, they report their free space some seconds late. */
-import type { Random } from '@base-kv/base/internal'
-import type { Command } from '@base-kv/landscape/internal'
-import { ModelCluster } from '@base-kv/test-kit/internal'
+import type { Random } from '@base-kv/base'
+import type { Command } from '@base-kv/landscape'
+import { ModelCluster } from '@base-kv/test-kit'
 import { keyAt, positionOf } from './positions.ts'
 
 export interface DiskSetting {

@@ -1,7 +1,7 @@
 /** The events of a balancer run. */
-import type { Random } from '@base-kv/base/internal'
-import type { SplitHint } from '@base-kv/landscape/internal'
-import type { ModelCluster, ModelNodes } from '@base-kv/test-kit/internal'
+import type { Random } from '@base-kv/base'
+import type { SplitHint } from '@base-kv/landscape'
+import type { ModelCluster, ModelNodes } from '@base-kv/test-kit'
 
 export interface StoreSite {
   readonly model: ModelCluster

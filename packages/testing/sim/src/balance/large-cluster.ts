@@ -2,8 +2,8 @@
  * Ten empty stores join forty that hold 5,000 ranges of unequal size, under unequal and noisy load. Measures the moves
  * that the real balancers make, against the minimum. All stores see the same landscape, and commands take effect at once.
  */
-import { builtInFactories } from '@base-kv/balancers/internal'
-import { limits, rangeId, wholeKeySpace } from '@base-kv/base/internal'
+import { builtInFactories } from '@base-kv/balancers'
+import { limits, rangeId, wholeKeySpace } from '@base-kv/base'
 import { type Balancer, FactoryRegistry, initialRules, LoadRecorder } from '@base-kv/runtime/internal'
 import {
   leaderCounts,
@@ -13,7 +13,7 @@ import {
   seededRandom,
   spread,
   voterCounts,
-} from '@base-kv/test-kit/internal'
+} from '@base-kv/test-kit'
 
 const STORES = 50
 const NEW_STORES = 10

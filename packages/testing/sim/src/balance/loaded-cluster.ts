@@ -3,7 +3,7 @@
  * with the real `LoadRecorder`, and the metrics are published by the rules of gossip: rarely, and only after a clear change.
  * Nodes have limited CPU time (cpu-model.ts), and measure only the load that they serve.
  */
-import type { Clock, Random, RangeId } from '@base-kv/base/internal'
+import type { Clock, Random, RangeId } from '@base-kv/base'
 import {
   CALL_LOAD,
   type Command,
@@ -11,10 +11,10 @@ import {
   LATEST_LEVEL,
   type RangeDescriptor,
   type StoreDescriptor,
-} from '@base-kv/landscape/internal'
-import { isReplicaDue, isStoreDue } from '@base-kv/overlay/internal'
+} from '@base-kv/landscape'
+import { isReplicaDue, isStoreDue } from '@base-kv/overlay'
 import { LoadRecorder } from '@base-kv/runtime/internal'
-import { ModelCluster, type ModelRange } from '@base-kv/test-kit/internal'
+import { ModelCluster, type ModelRange } from '@base-kv/test-kit'
 import { type Service, serviceOf, WHOLE_CORE } from './cpu-model.ts'
 import { type Demands, demandsOf, servedRange } from './demand.ts'
 import { costSplit, Meter } from './meter.ts'

@@ -1,6 +1,6 @@
 /** Stands in for a replica's `LoadWindow` and `CostSplit`, with rates instead of single accesses. */
-import { HINT_WINDOW_MS, noLoad, type SplitHint } from '@base-kv/landscape/internal'
-import { LoadTrend } from '@base-kv/range/internal'
+import { HINT_WINDOW_MS, noLoad, type SplitHint } from '@base-kv/landscape'
+import { LoadTrend } from '@base-kv/range'
 import type { Service } from './cpu-model.ts'
 import type { Demand, Demands, Kind } from './demand.ts'
 import { keyAt, quantile } from './positions.ts'

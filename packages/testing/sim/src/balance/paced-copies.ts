@@ -3,8 +3,8 @@
  * A new replica first receives the data, and then replays the writes that were made meanwhile. If a range gains several, the first
  * gets its copy from the least busy member, and then sends the others theirs.
  */
-import { logBytesMaxOf } from '@base-kv/range/internal'
-import type { ModelRange } from '@base-kv/test-kit/internal'
+import { logBytesMaxOf } from '@base-kv/range'
+import type { ModelRange } from '@base-kv/test-kit'
 import { FOLLOWER_SHARE, type NodeSize, type Requests } from './cpu-model.ts'
 
 const MIB = 1_048_576

@@ -1,8 +1,8 @@
 /** Runs one workload on virtual time, with the real controller and the default balancers on every node, or with none. */
-import { builtInFactories } from '@base-kv/balancers/internal'
-import { type Command, HINT_WINDOW_MS } from '@base-kv/landscape/internal'
+import { builtInFactories } from '@base-kv/balancers'
+import { type Command, HINT_WINDOW_MS } from '@base-kv/landscape'
 import { configure, type Controller, FactoryRegistry } from '@base-kv/runtime/internal'
-import { commandText, ModelNodes, seededRandom, VirtualTime } from '@base-kv/test-kit/internal'
+import { commandText, ModelNodes, seededRandom, VirtualTime } from '@base-kv/test-kit'
 import { LoadedCluster } from './loaded-cluster.ts'
 import { SlowestPeriod } from './slowest-period.ts'
 import type { Workload } from './workloads.ts'

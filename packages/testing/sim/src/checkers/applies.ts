@@ -1,4 +1,4 @@
-import type { Entry, Ready } from '@base-kv/raft/internal'
+import type { Entry, Ready } from '@base-kv/raft'
 import type { Registers } from '../registers.ts'
 import { memberText } from '../raft/members.ts'
 import type { CommittedLog } from './committed-log.ts'

@@ -1,4 +1,4 @@
-import { type Config, decodeConfig, EntryType, type Entry, type Member } from '@base-kv/raft/internal'
+import { type Config, decodeConfig, EntryType, type Entry, type Member } from '@base-kv/raft'
 import { decodeCommand, fingerprint } from '../raft/command.ts'
 import { memberKey, membersOf, quorumOf, sameMember, memberText } from '../raft/members.ts'
 import type { Disk } from '../raft/disk.ts'

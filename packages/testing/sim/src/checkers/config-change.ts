@@ -1,4 +1,4 @@
-import type { Config, Member } from '@base-kv/raft/internal'
+import type { Config, Member } from '@base-kv/raft'
 import { configText, isJoint, memberKey, membersOf, memberText } from '../raft/members.ts'
 import type { View } from './view.ts'
 import { must } from './violation.ts'

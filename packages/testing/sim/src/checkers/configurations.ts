@@ -1,4 +1,4 @@
-import { type Config, decodeConfig, type Entry, EntryType } from '@base-kv/raft/internal'
+import { type Config, decodeConfig, type Entry, EntryType } from '@base-kv/raft'
 
 /** Every configuration that any replica of one group has logged, including those that were later truncated. */
 export class Configurations {

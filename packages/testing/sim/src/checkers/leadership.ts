@@ -1,4 +1,4 @@
-import { MessageType, type Member, type Message } from '@base-kv/raft/internal'
+import { MessageType, type Member, type Message } from '@base-kv/raft'
 import type { Disk } from '../raft/disk.ts'
 import { memberKey, memberText, quorumOf, sameMember, storeNumber } from '../raft/members.ts'
 import { configInForce, type View } from './view.ts'

@@ -1,4 +1,4 @@
-import { EntryType, type Entry, type Ready } from '@base-kv/raft/internal'
+import { EntryType, type Entry, type Ready } from '@base-kv/raft'
 import { fingerprint } from '../raft/command.ts'
 import { configOf } from '../raft/log-image.ts'
 import { memberText } from '../raft/members.ts'

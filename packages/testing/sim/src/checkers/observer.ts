@@ -1,4 +1,4 @@
-import type { Config, HardState, Member, Message, Ready, SnapshotMeta } from '@base-kv/raft/internal'
+import type { Config, HardState, Member, Message, Ready, SnapshotMeta } from '@base-kv/raft'
 import type { Disk } from '../raft/disk.ts'
 import { configText, memberText, sameMember } from '../raft/members.ts'
 import { Applies } from './applies.ts'

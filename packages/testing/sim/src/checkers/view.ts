@@ -1,4 +1,4 @@
-import type { Config, Member, RaftMachine, Role } from '@base-kv/raft/internal'
+import type { Config, Member, RaftMachine, Role } from '@base-kv/raft'
 import type { Disk } from '../raft/disk.ts'
 import type { LogImage } from '../raft/log-image.ts'
 

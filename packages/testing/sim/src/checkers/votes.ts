@@ -1,4 +1,4 @@
-import { MessageType, type HardState, type Member, type Message } from '@base-kv/raft/internal'
+import { MessageType, type HardState, type Member, type Message } from '@base-kv/raft'
 import type { Disk } from '../raft/disk.ts'
 import { memberKey, memberText, sameMember, storeNumber } from '../raft/members.ts'
 import { must } from './violation.ts'

@@ -3,14 +3,14 @@
  * outlives the process. A range is modelled only by which nodes hold a replica, and whether a majority of its voters has
  * confirmed it.
  */
-import { type RangeId, rangeId, type StoreId, storeId } from '@base-kv/base/internal'
+import { type RangeId, rangeId, type StoreId, storeId } from '@base-kv/base'
 import {
   type OutgoingRequest,
   type FirstRange,
   Bootstrapper,
   emptyAcceptorState,
   type AcceptorState,
-} from '@base-kv/founding/internal'
+} from '@base-kv/founding'
 import { type GossipMember, GossipWorld } from './gossip-world.ts'
 
 const TICK_MS = 100

@@ -1,6 +1,6 @@
 /** The gossip of nodes under load, with busy replicas whose measurements vary by chance. */
-import { HINT_WINDOW_MS, loadStatistics } from '@base-kv/landscape/internal'
-import { type DescribedRange, type DescribedStore, LandscapeWriter } from '@base-kv/overlay/internal'
+import { HINT_WINDOW_MS, loadStatistics } from '@base-kv/landscape'
+import { type DescribedRange, type DescribedStore, LandscapeWriter } from '@base-kv/overlay'
 import type { Prng } from '../prng.ts'
 import type { GossipScenario } from './gossip-scenarios.ts'
 import { type GossipMember, GossipWorld } from './gossip-world.ts'

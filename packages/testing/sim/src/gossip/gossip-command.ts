@@ -1,5 +1,5 @@
 /** `npm run sim -- --gossip`: prints one line per scenario. With --mutants, runs each mutant in its own process. */
-import { assert } from '@base-kv/base/internal'
+import { assert } from '@base-kv/base'
 import { installMutant } from '../mutant-hook.ts'
 import type { SimOptions } from '../options.ts'
 import { ownProcess } from '../own-process.ts'

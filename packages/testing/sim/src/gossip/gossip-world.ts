@@ -3,10 +3,10 @@
  * reordered. The reliable channel only delays, unless the link is partitioned or the peer is down. A paused member reads
  * nothing, and its messages wait in a bounded buffer, as in a socket.
  */
-import { type HostId, hostId } from '@base-kv/base/internal'
-import { HybridClock } from '@base-kv/hlc/internal'
-import { GossipCore } from '@base-kv/overlay/internal'
-import { EventHeap } from '@base-kv/test-kit/internal'
+import { type HostId, hostId } from '@base-kv/base'
+import { HybridClock } from '@base-kv/hlc'
+import { GossipCore } from '@base-kv/overlay'
+import { EventHeap } from '@base-kv/test-kit'
 import { Prng } from '../prng.ts'
 
 /** The polling interval of `runUntil`. */

@@ -1,4 +1,4 @@
-import { assert } from '@base-kv/base/internal'
+import { assert } from '@base-kv/base'
 import type { Edit } from './mutant.ts'
 
 /**

@@ -1,5 +1,5 @@
 /** One direction of one connection: it delivers in order, and holds its messages while its link cannot carry them. */
-import type { Way } from '@base-kv/rpc/internal'
+import type { Way } from '@base-kv/rpc'
 import type { Prng } from '../prng.ts'
 import type { World } from '../stores/world.ts'
 import { CongestionWindow } from './congestion-window.ts'

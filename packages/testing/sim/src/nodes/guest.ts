@@ -1,5 +1,5 @@
 /** The process that hosts the clients of complete nodes. It has an exact clock and no faults. */
-import type { Clock, Timers } from '@base-kv/base/internal'
+import type { Clock, Timers } from '@base-kv/base'
 import type { ClientDeps } from '@base-kv/client/internal'
 import type { Prng } from '../prng.ts'
 import { type Actor, runAs } from '../process-time.ts'

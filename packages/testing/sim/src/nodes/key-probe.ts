@@ -1,5 +1,5 @@
 /** Finds out which ranges serve, as a client does. */
-import { sleep, toKvError } from '@base-kv/base/internal'
+import { sleep, toKvError } from '@base-kv/base'
 import type { KvClient } from '@base-kv/client/internal'
 import { LETTERS, type Rig } from './rig.ts'
 

@@ -1,6 +1,6 @@
 /** A process that runs a complete node, assembled as in production. Only its I/O is simulated. */
-import { assert } from '@base-kv/base/internal'
-import { loadNodeConfig, type NodeConfig, startNode } from '@base-kv/daemon/internal'
+import { assert } from '@base-kv/base'
+import { loadNodeConfig, type NodeConfig, startNode } from '@base-kv/daemon'
 import type { Machine, Process, Served } from '../stores/machine.ts'
 import { addressOf, type Wiring } from './wiring.ts'
 

@@ -1,5 +1,5 @@
-import { limits } from '@base-kv/base/internal'
-import { defaultCompactionOptions } from '@base-kv/range/internal'
+import { limits } from '@base-kv/base'
+import { defaultCompactionOptions } from '@base-kv/range'
 import { Prng } from '../prng.ts'
 import { backlogs, degradations, type Fault, nodeFaults } from '../stores/coverage.ts'
 import { drawLimits } from '../stores/limits.ts'

@@ -1,5 +1,5 @@
 /** Splits, merges and moves ranges and transfers leadership at random through a client, while the balancers run. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import type { KvClient } from '@base-kv/client/internal'
 import type { Fault } from '../stores/coverage.ts'
 import type { World } from '../stores/world.ts'

@@ -1,7 +1,7 @@
 /** The complete nodes of one random run, with the process of its clients and its nemesis. */
-import { KvError, toKvError } from '@base-kv/base/internal'
+import { KvError, toKvError } from '@base-kv/base'
 import { type ClientOptions, type CurrentClient, openClient } from '@base-kv/client/internal'
-import { defaultCompactionOptions } from '@base-kv/range/internal'
+import { defaultCompactionOptions } from '@base-kv/range'
 import { Violation } from '../checkers/violation.ts'
 import type { Prng } from '../prng.ts'
 import type { Machine, Process } from '../stores/machine.ts'

@@ -3,7 +3,7 @@
  * bootstrap and balance under faults, which episodes interrupt. Then the faults end and the cluster must heal itself, or
  * a majority is lost and an operator must be able to recover it.
  */
-import { sleep } from '@base-kv/base/internal'
+import { sleep } from '@base-kv/base'
 import type { KvClient } from '@base-kv/client/internal'
 import { must } from '../checkers/violation.ts'
 import { missingReplica, replicasText } from '../stores/missing-replica.ts'

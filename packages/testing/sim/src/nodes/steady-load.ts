@@ -1,5 +1,5 @@
 /** Sends a put and a get for each of some letters every second, whether or not the earlier ones have ended, and records the results. */
-import { sleep, toKvError } from '@base-kv/base/internal'
+import { sleep, toKvError } from '@base-kv/base'
 import type { KvClient } from '@base-kv/client/internal'
 import { probeKey, VALUE_BYTES } from './key-probe.ts'
 import type { Rig } from './rig.ts'

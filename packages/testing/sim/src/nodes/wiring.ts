@@ -2,8 +2,8 @@
  * The network between complete nodes: connections, which deliver in order or not at all, and datagrams, which can be lost,
  * delayed, duplicated or reordered. It also builds all of a node's injected dependencies.
  */
-import { KvError, sleep } from '@base-kv/base/internal'
-import type { NodeIoDeps } from '@base-kv/daemon/internal'
+import { KvError, sleep } from '@base-kv/base'
+import type { NodeIoDeps } from '@base-kv/daemon'
 import {
   type MemoryServer,
   memoryExchange,
@@ -13,7 +13,7 @@ import {
   type RpcServerOptions,
   type ServiceTable,
   type UnaryHandler,
-} from '@base-kv/rpc/internal'
+} from '@base-kv/rpc'
 import type { Prng } from '../prng.ts'
 import type { Machine, Process } from '../stores/machine.ts'
 import type { World } from '../stores/world.ts'

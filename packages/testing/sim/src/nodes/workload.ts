@@ -1,8 +1,8 @@
 /** What the clients of complete nodes do, and how their results are checked. */
-import { isRetryableIfIdempotent, sleep, toKvError } from '@base-kv/base/internal'
-import { openBrokerState } from '@base-kv/broker-state/internal'
-import { DataLoad } from '@base-kv/data-load/internal'
-import { startRegisterLoad } from '@base-kv/test-kit/internal'
+import { isRetryableIfIdempotent, sleep, toKvError } from '@base-kv/base'
+import { openBrokerState } from '@base-kv/broker-state'
+import { DataLoad } from '@base-kv/data-load'
+import { startRegisterLoad } from '@base-kv/test-kit'
 import { must } from '../checkers/violation.ts'
 import { mustBeLinearizable } from '../stores/run.ts'
 import { BrokerLoad, type BrokerStore, mustBeFlawless } from './brokers/broker-load.ts'

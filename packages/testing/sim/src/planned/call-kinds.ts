@@ -2,8 +2,8 @@
 import { strict as assert } from 'node:assert'
 import { randomUUID } from 'node:crypto'
 import type { CurrentClient } from '@base-kv/client/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { RpcChannel } from '@base-kv/rpc/internal'
+import { v1 } from '@base-kv/protocol'
+import type { RpcChannel } from '@base-kv/rpc'
 import type { NodeAdmin } from '../scripted/node-admin.ts'
 import { bytes, text } from '../scripted/requests.ts'
 

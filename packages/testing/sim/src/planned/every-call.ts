@@ -1,7 +1,7 @@
 /** Callers of the library, HTTP and unary gRPC, and a watcher. No call may fail, and the watcher may miss no change. */
 import { type CurrentClient, openClient } from '@base-kv/client/internal'
-import type { RpcChannel } from '@base-kv/rpc/internal'
-import { until } from '@base-kv/test-kit/internal'
+import type { RpcChannel } from '@base-kv/rpc'
+import { until } from '@base-kv/test-kit'
 import { Calls, showError } from '../scripted/calls.ts'
 import type { ClusterNode, NodeCluster } from '../scripted/node-cluster.ts'
 import { text } from '../scripted/requests.ts'

@@ -1,8 +1,8 @@
 /** An operator who makes planned changes to a healthy cluster, as the manual says. Each call resolves when its change is complete. */
-import { assert, KvError, type KvErrorCode } from '@base-kv/base/internal'
-import type { RangeView } from '@base-kv/health/internal'
-import { LATEST_LEVEL } from '@base-kv/landscape/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { assert, KvError, type KvErrorCode } from '@base-kv/base'
+import type { RangeView } from '@base-kv/health'
+import { LATEST_LEVEL } from '@base-kv/landscape'
+import { until } from '@base-kv/test-kit'
 import { showError } from '../scripted/calls.ts'
 import { type ClusterNode, NodeCluster, type NodeClusterOptions } from '../scripted/node-cluster.ts'
 import { bytes } from '../scripted/requests.ts'

@@ -1,6 +1,6 @@
 /** `--planned`: random planned changes to a healthy cluster with small limits and short pauses. Nothing excuses a failed call or a deposed leader here. */
-import { assert } from '@base-kv/base/internal'
-import { LATEST_LEVEL } from '@base-kv/landscape/internal'
+import { assert } from '@base-kv/base'
+import { LATEST_LEVEL } from '@base-kv/landscape'
 import { must } from '../checkers/violation.ts'
 import { explain } from '../explain.ts'
 import type { Prng } from '../prng.ts'

@@ -1,4 +1,4 @@
-import { EntryType, type Entry } from '@base-kv/raft/internal'
+import { EntryType, type Entry } from '@base-kv/raft'
 
 /** Keys of the register map. */
 export const keyCount = 8

@@ -3,8 +3,8 @@
  * only once its sync has returned. A crash keeps the durable image and any prefix of the in-flight records, and may tear the
  * next one. A torn record fails its checksum and is dropped with all records after it.
  */
-import { assert } from '@base-kv/base/internal'
-import type { Entry, HardState, Member, SnapshotMeta } from '@base-kv/raft/internal'
+import { assert } from '@base-kv/base'
+import type { Entry, HardState, Member, SnapshotMeta } from '@base-kv/raft'
 import { fingerprint } from './command.ts'
 import type { Coverage } from '../faults.ts'
 import { LogImage } from './log-image.ts'

@@ -1,4 +1,4 @@
-import { assert, type LogIndex, type Term } from '@base-kv/base/internal'
+import { assert, type LogIndex, type Term } from '@base-kv/base'
 import {
   decodeConfig,
   EntryType,
@@ -6,7 +6,7 @@ import {
   type Entry,
   type LogReader,
   type SnapshotMeta,
-} from '@base-kv/raft/internal'
+} from '@base-kv/raft'
 
 /**
  * A replica's log, in the driver's memory or on disk. It is deliberately strict: an out-of-bounds read, an append that leaves

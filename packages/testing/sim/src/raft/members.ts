@@ -1,5 +1,5 @@
-import { type Member, type Config } from '@base-kv/raft/internal'
-import { storeId, type StoreId } from '@base-kv/base/internal'
+import { type Member, type Config } from '@base-kv/raft'
+import { storeId, type StoreId } from '@base-kv/base'
 
 /** Stores are numbered from 0 in the simulator; the core knows them by their ids, which sort in the same order. */
 export const stores: readonly StoreId[] = Array.from({ length: 8 }, (_, number) =>

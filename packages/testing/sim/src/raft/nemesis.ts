@@ -1,4 +1,4 @@
-import type { StoreId } from '@base-kv/base/internal'
+import type { StoreId } from '@base-kv/base'
 import type { Node } from './node.ts'
 import type { Prng } from '../prng.ts'
 import { membersOf, storeNumber, stores } from './members.ts'

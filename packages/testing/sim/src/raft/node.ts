@@ -2,7 +2,7 @@
  * One store: a disk, a clock and at most one replica. It can crash, which keeps only the durable image, restart, and pause.
  * During a pause time passes but nothing runs; the queued events run when it resumes.
  */
-import { assert } from '@base-kv/base/internal'
+import { assert } from '@base-kv/base'
 import {
   MessageType,
   type HardState,
@@ -10,7 +10,7 @@ import {
   type Message,
   type RaftStart,
   type SnapshotMeta,
-} from '@base-kv/raft/internal'
+} from '@base-kv/raft'
 import { Disk, emptyRecord, noConfig } from './disk.ts'
 import { LocalClock } from '../local-clock.ts'
 import { LogImage } from './log-image.ts'

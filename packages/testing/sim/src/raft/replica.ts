@@ -3,7 +3,7 @@
  * sends the messages that need no persistence, sends the rest once the write is durable, applies committed entries, and
  * reports back. Each is a separate effect in one queue, so that a crash or another input can occur between any two.
  */
-import { assert } from '@base-kv/base/internal'
+import { assert } from '@base-kv/base'
 import {
   createRaft,
   EntryType,
@@ -16,7 +16,7 @@ import {
   type Ready,
   type SharedHeartbeat,
   type SnapshotMeta,
-} from '@base-kv/raft/internal'
+} from '@base-kv/raft'
 import { Leadership } from '../checkers/leadership.ts'
 import { configInForce, type View } from '../checkers/view.ts'
 import type { ReadFloor } from '../checkers/reads.ts'

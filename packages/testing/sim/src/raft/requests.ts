@@ -1,5 +1,5 @@
-import { assert } from '@base-kv/base/internal'
-import type { Entry, Ready } from '@base-kv/raft/internal'
+import { assert } from '@base-kv/base'
+import type { Entry, Ready } from '@base-kv/raft'
 import type { ReadFloor } from '../checkers/reads.ts'
 import type { Registers } from '../registers.ts'
 import type { World } from './world.ts'

@@ -2,8 +2,8 @@
  * One Raft run: a cluster under the seed's faults, checked at every step. Then the faults end and it must make progress. The
  * seed determines everything, so that a run can be replayed.
  */
-import type { Config, HardState, Member, SnapshotMeta } from '@base-kv/raft/internal'
-import { EventHeap } from '@base-kv/test-kit/internal'
+import type { Config, HardState, Member, SnapshotMeta } from '@base-kv/raft'
+import { EventHeap } from '@base-kv/test-kit'
 import { Observer } from '../checkers/observer.ts'
 import { Progress } from '../checkers/progress.ts'
 import { Violation } from '../checkers/violation.ts'

@@ -3,7 +3,7 @@
  * other (a cluster that is always partitioned never changes members). So each seed draws its own subset of faults, its
  * cluster size, and thresholds small enough that the rare paths are common.
  */
-import type { RaftOptions } from '@base-kv/raft/internal'
+import type { RaftOptions } from '@base-kv/raft'
 import { faults, type Fault } from '../faults.ts'
 import type { LinkOptions } from '../network.ts'
 import type { Prng } from '../prng.ts'

@@ -1,4 +1,4 @@
-import { MessageType, type Message } from '@base-kv/raft/internal'
+import { MessageType, type Message } from '@base-kv/raft'
 import { memberText } from './members.ts'
 import type { Trace } from '../trace.ts'
 

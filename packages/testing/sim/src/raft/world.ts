@@ -1,5 +1,5 @@
-import type { Member, Message, SharedHeartbeat, SnapshotMeta } from '@base-kv/raft/internal'
-import type { EventHeap } from '@base-kv/test-kit/internal'
+import type { Member, Message, SharedHeartbeat, SnapshotMeta } from '@base-kv/raft'
+import type { EventHeap } from '@base-kv/test-kit'
 import type { Observer } from '../checkers/observer.ts'
 import type { Disk } from './disk.ts'
 import type { Coverage } from '../faults.ts'

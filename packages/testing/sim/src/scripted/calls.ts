@@ -1,4 +1,4 @@
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 
 export const showError = (thrown: unknown): string =>
   thrown instanceof KvError ? `${thrown.code}: ${thrown.message}` : String(thrown)

@@ -1,5 +1,5 @@
 import type { KvClient } from '@base-kv/client/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { until } from '@base-kv/test-kit'
 import { must } from '../checkers/violation.ts'
 import { text } from './requests.ts'
 import { currentSimulation, sleep } from './simulation.ts'

@@ -1,4 +1,4 @@
-import type { Clock, Random, Timers } from '@base-kv/base/internal'
+import type { Clock, Random, Timers } from '@base-kv/base'
 import type { ClientDeps } from '@base-kv/client/internal'
 import type { Caller, Wiring } from '../nodes/wiring.ts'
 import { type Actor, runAs } from '../process-time.ts'

@@ -1,6 +1,6 @@
-import { assert } from '@base-kv/base/internal'
-import type { NodeIoDeps } from '@base-kv/daemon/internal'
-import { type AdminServer, type LocalAdminServer, startLocalAdminServer } from '@base-kv/http/internal'
+import { assert } from '@base-kv/base'
+import type { NodeIoDeps } from '@base-kv/daemon'
+import { type AdminServer, type LocalAdminServer, startLocalAdminServer } from '@base-kv/http'
 import type { SimNode } from './sim-node.ts'
 
 export interface AdminRequest {

@@ -1,5 +1,5 @@
 /** A scripted cluster of complete nodes, with gossip, bootstrap, balancers and RPC, used through the client library. */
-import { assert, type KvError } from '@base-kv/base/internal'
+import { assert, type KvError } from '@base-kv/base'
 import {
   type ClientDeps,
   type ClientOptions,
@@ -7,11 +7,11 @@ import {
   type KvClient,
   openClient,
 } from '@base-kv/client/internal'
-import { environmentNames } from '@base-kv/config/internal'
-import { loadNodeConfig, type NodeConfig, type NodeIoDeps, type RunningNode, startNode } from '@base-kv/daemon/internal'
-import { clusterView, type RangeView } from '@base-kv/health/internal'
-import type { RpcChannel } from '@base-kv/rpc/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { environmentNames } from '@base-kv/config'
+import { loadNodeConfig, type NodeConfig, type NodeIoDeps, type RunningNode, startNode } from '@base-kv/daemon'
+import { clusterView, type RangeView } from '@base-kv/health'
+import type { RpcChannel } from '@base-kv/rpc'
+import { until } from '@base-kv/test-kit'
 import type { LinkDegradation } from '../network.ts'
 import type { Guest } from '../nodes/guest.ts'
 import { addressOf, Wiring } from '../nodes/wiring.ts'

@@ -1,5 +1,5 @@
-import { assert } from '@base-kv/base/internal'
-import type { Pairs } from '@base-kv/storage/internal'
+import { assert } from '@base-kv/base'
+import type { Pairs } from '@base-kv/storage'
 import type { SimDatabase } from '../stores/database.ts'
 import type { Machine, StoreFiles } from '../stores/machine.ts'
 import type { StorageCall } from '../stores/storage-failures.ts'

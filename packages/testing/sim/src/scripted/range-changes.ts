@@ -1,8 +1,8 @@
 /** Operator actions on ranges. Each goes to the current leader and is retried until it has taken effect. */
-import { compareEnds, compareStarts, KvError, type RangeId, type StoreId } from '@base-kv/base/internal'
-import type { RangeVersion } from '@base-kv/landscape/internal'
-import type { Range } from '@base-kv/range/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { compareEnds, compareStarts, KvError, type RangeId, type StoreId } from '@base-kv/base'
+import type { RangeVersion } from '@base-kv/landscape'
+import type { Range } from '@base-kv/range'
+import { until } from '@base-kv/test-kit'
 import { bytes, put } from './requests.ts'
 import { retry } from './retry.ts'
 import type { Leader, SimCluster } from './sim-cluster.ts'

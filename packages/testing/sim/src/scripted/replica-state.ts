@@ -1,7 +1,7 @@
 /** Inspects what the replicas of a scripted cluster hold. */
 import { isDeepStrictEqual } from 'node:util'
-import { compareStarts, type RangeId, type StoreId } from '@base-kv/base/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { compareStarts, type RangeId, type StoreId } from '@base-kv/base'
+import { until } from '@base-kv/test-kit'
 import { must } from '../checkers/violation.ts'
 import { text } from './requests.ts'
 import type { SimCluster } from './sim-cluster.ts'

@@ -1,8 +1,8 @@
 /** Reads and writes that go straight to a replica, without a gateway or a client library. */
-import { KvError } from '@base-kv/base/internal'
-import { KvCommand, KvQuery } from '@base-kv/kv-store/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { Range, ReadConsistency } from '@base-kv/range/internal'
+import { KvError } from '@base-kv/base'
+import { KvCommand, KvQuery } from '@base-kv/kv-store'
+import { v1 } from '@base-kv/protocol'
+import type { Range, ReadConsistency } from '@base-kv/range'
 import type { SimCluster } from './sim-cluster.ts'
 import type { SimNode } from './sim-node.ts'
 import { retry } from './retry.ts'

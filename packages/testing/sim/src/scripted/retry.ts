@@ -1,4 +1,4 @@
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 import { sleep } from './simulation.ts'
 
 /** What a request can meet while leaders and boundaries change. */

@@ -3,7 +3,7 @@
  * runs. As long as it waits only for simulated things, the seed determines the whole run.
  */
 import { runInThisContext } from 'node:vm'
-import { EventHeap } from '@base-kv/test-kit/internal'
+import { EventHeap } from '@base-kv/test-kit'
 import { Violation } from '../checkers/violation.ts'
 import { Guest } from '../nodes/guest.ts'
 import { Prng } from '../prng.ts'

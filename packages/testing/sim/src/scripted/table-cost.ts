@@ -2,8 +2,8 @@
  * Simulated code takes no time, which hides work that blocks a real node's event loop because it grows with the data. This
  * charges for the largest such work, copying a request table into another, as if the table had its real size.
  */
-import { limits } from '@base-kv/base/internal'
-import { RequestPage, RequestTable } from '@base-kv/range/internal'
+import { limits } from '@base-kv/base'
+import { RequestPage, RequestTable } from '@base-kv/range'
 import { currentActor } from '../process-time.ts'
 import { productLimits } from '../stores/limits.ts'
 import { Process } from '../stores/machine.ts'

@@ -2,10 +2,10 @@
  * Checks that a follower acknowledges only entries that it has passed to its log. A false acknowledgement loses a write
  * only after two further faults, which few runs have.
  */
-import type { RangeId, StoreId } from '@base-kv/base/internal'
-import { MessageType } from '@base-kv/raft/internal'
-import type { Storage } from '@base-kv/storage/internal'
-import { isIncomingRaft, type Store } from '@base-kv/store/internal'
+import type { RangeId, StoreId } from '@base-kv/base'
+import { MessageType } from '@base-kv/raft'
+import type { Storage } from '@base-kv/storage'
+import { isIncomingRaft, type Store } from '@base-kv/store'
 import { must } from '../checkers/violation.ts'
 import { observe } from './observe.ts'
 import { shortStore } from './store-names.ts'

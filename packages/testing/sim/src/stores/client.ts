@@ -3,11 +3,11 @@
  * response or times out. It classifies outcomes as applied, not applied or unknown by the rules of the client library
  * (base-kv/client/src/routing/operation.ts).
  */
-import { KvError } from '@base-kv/base/internal'
-import { KvCommand, KvQuery } from '@base-kv/kv-store/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { ClientId, RequestId } from '@base-kv/range/internal'
-import type { RegisterOperation, RegisterValue } from '@base-kv/test-kit/internal'
+import { KvError } from '@base-kv/base'
+import { KvCommand, KvQuery } from '@base-kv/kv-store'
+import { v1 } from '@base-kv/protocol'
+import type { ClientId, RequestId } from '@base-kv/range'
+import type { RegisterOperation, RegisterValue } from '@base-kv/test-kit'
 import { Violation } from '../checkers/violation.ts'
 import type { Prng } from '../prng.ts'
 import { APPEND } from './coprocessor.ts'

@@ -6,9 +6,9 @@
  * applied. A store has a copy if it can rebuild that state by itself, from its data and logs. The check runs only after
  * events that can remove a copy. Writes in flight count until their store restarts without them.
  */
-import { type Boundary, intersect, type RangeId, type StoreId } from '@base-kv/base/internal'
-import { addedAt, type Member } from '@base-kv/raft/internal'
-import type { DataStore, LogStore, Storage } from '@base-kv/storage/internal'
+import { type Boundary, intersect, type RangeId, type StoreId } from '@base-kv/base'
+import { addedAt, type Member } from '@base-kv/raft'
+import type { DataStore, LogStore, Storage } from '@base-kv/storage'
 import { must } from '../checkers/violation.ts'
 import type { Machine } from './machine.ts'
 import { observe } from './observe.ts'

@@ -1,7 +1,7 @@
-import { contains, type KvError } from '@base-kv/base/internal'
-import { KvCoprocessor, type KvRuntime } from '@base-kv/kv-store/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { RangeWriter } from '@base-kv/range/internal'
+import { contains, type KvError } from '@base-kv/base'
+import { KvCoprocessor, type KvRuntime } from '@base-kv/kv-store'
+import { v1 } from '@base-kv/protocol'
+import type { RangeWriter } from '@base-kv/range'
 
 /** Appends to a key's value. */
 export const APPEND = 100

@@ -2,7 +2,7 @@
  * A database on a simulated disk. A synced write is durable once it has returned. A crash keeps or loses an in-flight write
  * atomically, as in both real databases, where a torn batch fails its checksum. Readers may see a write before it is durable.
  */
-import { assert, KvError } from '@base-kv/base/internal'
+import { assert, KvError } from '@base-kv/base'
 import {
   type Change,
   type Engine,
@@ -15,7 +15,7 @@ import {
   PairsView,
   sizeBetween,
   valueOf,
-} from '@base-kv/storage/internal'
+} from '@base-kv/storage'
 import type { Prng } from '../prng.ts'
 import type { SlowReads } from './slow-reads.ts'
 import type { StorageCall } from './storage-failures.ts'

@@ -1,9 +1,9 @@
 /** Checks the offers of, and counts what happens to, the snapshots that a replica other than the leader sends. */
-import { covers, logIndex, rangeIdFromBytes } from '@base-kv/base/internal'
-import { MessageType } from '@base-kv/raft/internal'
-import type { Range } from '@base-kv/range/internal'
-import type { Storage } from '@base-kv/storage/internal'
-import { type Incoming, toProtobuf } from '@base-kv/store/internal'
+import { covers, logIndex, rangeIdFromBytes } from '@base-kv/base'
+import { MessageType } from '@base-kv/raft'
+import type { Range } from '@base-kv/range'
+import type { Storage } from '@base-kv/storage'
+import { type Incoming, toProtobuf } from '@base-kv/store'
 import { must } from '../checkers/violation.ts'
 import type { World } from './world.ts'
 

@@ -1,6 +1,6 @@
 /** Forwards operations between gateways, without retries. An unanswered operation has an unknown outcome. */
-import { KvError } from '@base-kv/base/internal'
-import type { GatewayReply, OperationForwarder } from '@base-kv/server/internal'
+import { KvError } from '@base-kv/base'
+import type { GatewayReply, OperationForwarder } from '@base-kv/server'
 import type { Process } from './machine.ts'
 import { machineOf } from './store-names.ts'
 import { reachableFrom } from './wires.ts'

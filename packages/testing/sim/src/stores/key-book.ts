@@ -1,4 +1,4 @@
-import { UNKNOWN_MAX } from '@base-kv/test-kit/internal'
+import { UNKNOWN_MAX } from '@base-kv/test-kit'
 
 /** The keys that clients use: a few at a time, spread over the key space. A key with many unknown outcomes is retired. */
 export class KeyBook {

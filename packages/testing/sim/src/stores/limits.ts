@@ -1,6 +1,6 @@
 /** Shrinks the product's limits, so that a run with a few keys crosses those that real data crosses. */
-import { limits } from '@base-kv/base/internal'
-import { historyLimits } from '@base-kv/kv-store/internal'
+import { limits } from '@base-kv/base'
+import { historyLimits } from '@base-kv/kv-store'
 import { Prng } from '../prng.ts'
 
 type Name = keyof typeof limits

@@ -11,11 +11,11 @@ import {
   type LogFields,
   type StoreId,
   type Timers,
-} from '@base-kv/base/internal'
-import type { Gateway } from '@base-kv/server/internal'
-import { openStorageOver, type Storage, type StorageDeps, type StorageOptions } from '@base-kv/storage/internal'
-import type { Store } from '@base-kv/store/internal'
-import type { Event } from '@base-kv/test-kit/internal'
+} from '@base-kv/base'
+import type { Gateway } from '@base-kv/server'
+import { openStorageOver, type Storage, type StorageDeps, type StorageOptions } from '@base-kv/storage'
+import type { Store } from '@base-kv/store'
+import type { Event } from '@base-kv/test-kit'
 import { LocalClock } from '../local-clock.ts'
 import { must } from '../checkers/violation.ts'
 import type { Prng } from '../prng.ts'

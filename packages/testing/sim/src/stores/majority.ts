@@ -1,5 +1,5 @@
 /** Checks that every range commits after a power failure from which only a majority of each configuration returns. */
-import { configVoters } from '@base-kv/raft/internal'
+import { configVoters } from '@base-kv/raft'
 import { largestMinority } from '../minority.ts'
 import type { Prng } from '../prng.ts'
 import { replicasText } from './missing-replica.ts'

@@ -1,5 +1,5 @@
 /** Checks that every range has one leader, is held by exactly its members, and has no lagging replica. */
-import type { StoreDescriptor } from '@base-kv/landscape/internal'
+import type { StoreDescriptor } from '@base-kv/landscape'
 import { type Ownership, show } from './ownership.ts'
 import { shortStore } from './store-names.ts'
 import type { World } from './world.ts'

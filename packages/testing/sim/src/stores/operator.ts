@@ -1,6 +1,6 @@
 /** A simulated operator: splits ranges and moves replicas and leaders at random, and replaces lost stores. */
-import { contains, KvError, type RangeId, type StoreId } from '@base-kv/base/internal'
-import type { Range } from '@base-kv/range/internal'
+import { contains, KvError, type RangeId, type StoreId } from '@base-kv/base'
+import type { Range } from '@base-kv/range'
 import type { Prng } from '../prng.ts'
 import type { KeyBook } from './key-book.ts'
 import type { Machine } from './machine.ts'
@@ -93,7 +93,7 @@ export class Operator {
       ? { high: range.ver.high, low: Math.max(0, range.ver.low + this.#prng.integer(-1, 1)) }
       : undefined
     this.#world.coverage.add('split')
-    this.#execute(machine, `split ${range.id} ${key.toString()}`, range.split(key, ver), () => {
+    this.#execute(machine, `split ${range.id} ${key.toString()}`, range.admin.split(key, ver), () => {
       this.#world.coverage.add('splitDone')
       if (machine.isDataStalled) this.#growOut({ range, machine })
     })
@@ -172,7 +172,7 @@ export class Operator {
     then: () => void = () => {},
   ): void {
     const what = `members ${range.id} ${voters.map(shortStore).join(',')}+${learners.map(shortStore).join(',')}`
-    this.#execute(machine, what, range.changeReplicas({ voters, learners }), () => {
+    this.#execute(machine, what, range.admin.changeReplicas({ voters, learners }), () => {
       this.#world.coverage.add('moveDone')
       then()
     })
@@ -184,7 +184,7 @@ export class Operator {
     const target = this.#prng.pick(this.#world.machines).store
     this.#world.coverage.add('transfer')
     try {
-      one.range.transferLeader(target)
+      one.range.admin.transferLeader(target)
       this.#world.trace.add('transfer', one.machine.number, one.range.id, shortStore(target))
     } catch (thrown) {
       if (!(thrown instanceof KvError)) throw thrown

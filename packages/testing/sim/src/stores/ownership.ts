@@ -14,9 +14,9 @@ import {
   covers,
   type Boundary,
   type RangeId,
-} from '@base-kv/base/internal'
-import { decodeState, type ReplicatedState } from '@base-kv/range/internal'
-import type { RangeRecord } from '@base-kv/storage/internal'
+} from '@base-kv/base'
+import { decodeState, type ReplicatedState } from '@base-kv/range'
+import type { RangeRecord } from '@base-kv/storage'
 import { must, Violation } from '../checkers/violation.ts'
 
 export interface NewestRange {

@@ -2,8 +2,8 @@
  * Sends requests for one key to every node at once. Any node that believes it serves the key responds itself, so two owners or
  * a stale owner show up in the history.
  */
-import { KvQuery } from '@base-kv/kv-store/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { KvQuery } from '@base-kv/kv-store'
+import { v1 } from '@base-kv/protocol'
 import type { Prng } from '../prng.ts'
 import type { Records } from './client.ts'
 import { placeOf } from './key-book.ts'

@@ -3,9 +3,9 @@
  * indexes, and one leader per term.
  */
 import { crc32 } from 'node:zlib'
-import { assert, type LogIndex, type RangeId } from '@base-kv/base/internal'
-import { EntryType } from '@base-kv/raft/internal'
-import type { RangeRecord, Storage } from '@base-kv/storage/internal'
+import { assert, type LogIndex, type RangeId } from '@base-kv/base'
+import { EntryType } from '@base-kv/raft'
+import type { RangeRecord, Storage } from '@base-kv/storage'
 import { Configurations } from '../checkers/configurations.ts'
 import { must } from '../checkers/violation.ts'
 import { actAs } from '../process-time.ts'

@@ -3,10 +3,10 @@
  * possibly skipping some. It ignores requests for a level that its release lacks. Each upgrade starts without the
  * operator's check that all nodes support it, and before the previous one is complete, so only the gate protects them.
  */
-import { FIRST_LEVEL, LATEST_LEVEL } from '@base-kv/landscape/internal'
-import { EntryType } from '@base-kv/raft/internal'
-import { decodeCommands, decodeState, decodeUpgrade, firstKind, RangeCommand } from '@base-kv/range/internal'
-import { peerMessageType } from '@base-kv/store/internal'
+import { FIRST_LEVEL, LATEST_LEVEL } from '@base-kv/landscape'
+import { EntryType } from '@base-kv/raft'
+import { decodeCommands, decodeState, decodeUpgrade, firstKind, RangeCommand } from '@base-kv/range'
+import { peerMessageType } from '@base-kv/store'
 import { must } from '../checkers/violation.ts'
 import type { Prng } from '../prng.ts'
 import type { Machine, Process, Served } from './machine.ts'

@@ -1,5 +1,5 @@
-import { type Boundary, contains, type RangeId, type StoreId } from '@base-kv/base/internal'
-import type { RangeDescriptor } from '@base-kv/landscape/internal'
+import { type Boundary, contains, type RangeId, type StoreId } from '@base-kv/base'
+import type { RangeDescriptor } from '@base-kv/landscape'
 
 interface Route {
   readonly id: RangeId

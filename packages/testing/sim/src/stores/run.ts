@@ -2,8 +2,8 @@
  * One store run: clients and an operator work under the seed's faults, with checks after every event. Then the faults end and
  * the cluster must become healthy.
  */
-import { LATEST_LEVEL } from '@base-kv/landscape/internal'
-import { checkLinearizability, type RegisterOperation } from '@base-kv/test-kit/internal'
+import { LATEST_LEVEL } from '@base-kv/landscape'
+import { checkLinearizability, type RegisterOperation } from '@base-kv/test-kit'
 import { Violation } from '../checkers/violation.ts'
 import { Client, type Records } from './client.ts'
 import { KeyBook } from './key-book.ts'

@@ -1,5 +1,5 @@
-import type { RangeId } from '@base-kv/base/internal'
-import type { EventHeap } from '@base-kv/test-kit/internal'
+import type { RangeId } from '@base-kv/base'
+import type { EventHeap } from '@base-kv/test-kit'
 import type { Network } from '../network.ts'
 import type { Trace } from '../trace.ts'
 import type { StoreCoverage } from './coverage.ts'

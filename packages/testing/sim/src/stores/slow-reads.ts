@@ -2,7 +2,7 @@
  * The time that one process needs for reads when its data exceeds its memory. A get of a stored key that is not cached blocks the
  * event loop, or takes a thread of the pool, as a scan always does. Bloom filters answer for absent keys.
  */
-import { type Change, keyText, type Pair, PoolReads } from '@base-kv/storage/internal'
+import { type Change, keyText, type Pair, PoolReads } from '@base-kv/storage'
 
 type Value = Uint8Array | undefined
 

@@ -4,7 +4,7 @@
  * Stores use promises, so the loop drains all microtasks between two events. A store waits only for microtasks and its
  * injected dependencies, so the next thing to happen is always an event from the heap.
  */
-import { EventHeap } from '@base-kv/test-kit/internal'
+import { EventHeap } from '@base-kv/test-kit'
 import { Violation } from '../checkers/violation.ts'
 import { LocalClock } from '../local-clock.ts'
 import { Network } from '../network.ts'

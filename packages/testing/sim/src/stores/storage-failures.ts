@@ -1,5 +1,5 @@
 /** Makes the storage calls of one machine fail, once or until the disk is repaired. Writes to a database fail in database.ts. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 
 /** The calls that read a database. */
 export const readCalls = ['get', 'entries', 'readView', 'viewGet', 'scan'] as const

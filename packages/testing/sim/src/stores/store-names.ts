@@ -1,4 +1,4 @@
-import { type StoreId, storeId } from '@base-kv/base/internal'
+import { type StoreId, storeId } from '@base-kv/base'
 
 /** A store ID encodes the machine, how often its disk was wiped, and which of its stores this is. */
 export const idOf = (machine: number, generation: number, index = 0): StoreId =>

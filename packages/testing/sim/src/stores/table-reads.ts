@@ -1,5 +1,5 @@
 /** The time that one process needs to read its tables. The few keys of a run stand for `tableBytes`, each in proportion to its size. */
-import { type EngineSlice, keyText, type Pace, type Pairs } from '@base-kv/storage/internal'
+import { type EngineSlice, keyText, type Pace, type Pairs } from '@base-kv/storage'
 
 const MIB = 2 ** 20
 /** The usual rate of a cloud disk. */

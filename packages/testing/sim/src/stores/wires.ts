@@ -2,8 +2,8 @@
  * The network between stores. Frames of Raft messages can be lost, delayed, duplicated or reordered, and snapshot streams can
  * break. It also reports lost and restarted peers, as real connections do.
  */
-import { KvError, rangeIdFromBytes, type StoreId } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { KvError, rangeIdFromBytes, type StoreId } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import {
   type Incoming,
   LinkStatus,
@@ -12,7 +12,7 @@ import {
   type StoreTransport,
   toProtobuf,
   unpackFrame,
-} from '@base-kv/store/internal'
+} from '@base-kv/store'
 import type { Prng } from '../prng.ts'
 import { checkOffer, type DelegatedCopy, watchDelegatedCopy } from './delegated-copy.ts'
 import type { Process } from './machine.ts'

@@ -5,7 +5,7 @@
 import { hash } from 'node:crypto'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base'
 
 /** LevelDB's folder in classic-level. */
 export const LEVELDB = 'deps/leveldb/leveldb-1.20'

@@ -2,8 +2,8 @@
  * Checks the MQTT services against simple reference models. Each tenant has one sequential user, so its expected state is
  * known exactly. After an unknown outcome the user abandons the tenant and continues with a new one.
  */
-import { toKvError } from '@base-kv/base/internal'
-import { entityKey } from '@base-kv/topics/internal'
+import { toKvError } from '@base-kv/base'
+import { entityKey } from '@base-kv/topics'
 import { Violation } from '../../checkers/violation.ts'
 import { inboxUser } from './inbox-user.ts'
 import { retainedUser } from './retained-user.ts'

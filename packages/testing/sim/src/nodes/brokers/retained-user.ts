@@ -1,6 +1,6 @@
 /** Checks retain.store against a map of topics. */
-import { allPages } from '@base-kv/broker-state/internal'
-import { levelsOf, matches, pathOf } from '@base-kv/topics/internal'
+import { allPages } from '@base-kv/broker-state'
+import { levelsOf, matches, pathOf } from '@base-kv/topics'
 import {
   describeLife,
   endOf,

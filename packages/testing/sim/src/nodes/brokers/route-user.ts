@@ -1,7 +1,7 @@
 /** Checks dist.worker against a list of routes. Receivers and group members come and go, and some changes arrive late. */
-import { allPages } from '@base-kv/broker-state/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { levelsOf, matches, pathOf } from '@base-kv/topics/internal'
+import { allPages } from '@base-kv/broker-state'
+import { v1 } from '@base-kv/protocol'
+import { levelsOf, matches, pathOf } from '@base-kv/topics'
 import { inAnyRanges, mustBe, one, type UserKind } from './user.ts'
 
 const { ROUTE_DONE, ROUTE_OUTDATED, ROUTE_ABSENT, ROUTE_GROUP_FULL } = v1.RouteResult

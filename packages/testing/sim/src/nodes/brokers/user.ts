@@ -1,7 +1,7 @@
 /** A sequential user of an MQTT service, with a model of the expected state. */
-import { type Clock, KvError, type Random, toKvError } from '@base-kv/base/internal'
-import type { BrokerState } from '@base-kv/broker-state/internal'
-import type { PathText } from '@base-kv/topics/internal'
+import { type Clock, KvError, type Random, toKvError } from '@base-kv/base'
+import type { BrokerState } from '@base-kv/broker-state'
+import type { PathText } from '@base-kv/topics'
 
 export interface UserDeps {
   readonly state: BrokerState

@@ -1,6 +1,6 @@
 /** A client whose traffic a scenario can hold back, as a pause of its process or a stalled connection would. */
 import { type Client, type ClientOptions, openClient } from '@base-kv/client/internal'
-import type { RpcChannel } from '@base-kv/rpc/internal'
+import type { RpcChannel } from '@base-kv/rpc'
 import type { NodeCluster } from '../../scripted/node-cluster.ts'
 
 /** One direction of all the client's connections. */

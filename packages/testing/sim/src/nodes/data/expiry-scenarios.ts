@@ -1,5 +1,5 @@
-import { KvCommand } from '@base-kv/kv-store/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { KvCommand } from '@base-kv/kv-store'
+import { v1 } from '@base-kv/protocol'
 import { lead, mergeAt } from '../../scripted/range-changes.ts'
 import { bytes } from '../../scripted/requests.ts'
 import { sleep } from '../../scripted/simulation.ts'

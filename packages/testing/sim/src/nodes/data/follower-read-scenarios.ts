@@ -1,8 +1,8 @@
 /** Linearizable reads on followers. Only dist.worker uses them, so these scenarios enable them for kv.store's gets. */
-import { KvQuery } from '@base-kv/kv-store/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { type Incoming, peerMessageType } from '@base-kv/store/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { KvQuery } from '@base-kv/kv-store'
+import { v1 } from '@base-kv/protocol'
+import { type Incoming, peerMessageType } from '@base-kv/store'
+import { until } from '@base-kv/test-kit'
 import type { ClusterNode, NodeCluster } from '../../scripted/node-cluster.ts'
 import { changeReplicas } from '../../scripted/range-changes.ts'
 import { bytes, putAt, text } from '../../scripted/requests.ts'

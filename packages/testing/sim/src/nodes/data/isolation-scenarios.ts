@@ -1,7 +1,7 @@
 /** One client floods a node with requests that cannot finish, and the keys of other clients are served as usual. */
-import { KvError, limits } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { ClientBidi } from '@base-kv/rpc/internal'
+import { KvError, limits } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
+import type { ClientBidi } from '@base-kv/rpc'
 import type { ClusterNode, NodeCluster } from '../../scripted/node-cluster.ts'
 import { bytes } from '../../scripted/requests.ts'
 import { sleep } from '../../scripted/simulation.ts'

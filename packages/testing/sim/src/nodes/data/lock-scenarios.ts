@@ -1,6 +1,6 @@
 /** Locks whose waiters are dead, and claims and validations whose outcome is unknown. */
 import type { KvClient, Lock } from '@base-kv/client/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol'
 import { lead } from '../../scripted/range-changes.ts'
 import { bytes, text } from '../../scripted/requests.ts'
 import { sleep } from '../../scripted/simulation.ts'

@@ -1,5 +1,5 @@
 /** Interleavings of parallel prepares with splits, merges, conflicts and crashes. */
-import { KvCommand } from '@base-kv/kv-store/internal'
+import { KvCommand } from '@base-kv/kv-store'
 import type { NodeCluster } from '../../scripted/node-cluster.ts'
 import { lead, mergeAt } from '../../scripted/range-changes.ts'
 import { text } from '../../scripted/requests.ts'

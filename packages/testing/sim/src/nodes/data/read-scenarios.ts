@@ -1,7 +1,7 @@
 /** A deposed leader that does not know it yet. Random faults rarely produce one, because CheckQuorum removes it first. */
-import type { v1 } from '@base-kv/protocol/internal'
-import { type Incoming, peerMessageType } from '@base-kv/store/internal'
-import { until } from '@base-kv/test-kit/internal'
+import type { v1 } from '@base-kv/protocol'
+import { type Incoming, peerMessageType } from '@base-kv/store'
+import { until } from '@base-kv/test-kit'
 import type { ClusterNode, NodeCluster } from '../../scripted/node-cluster.ts'
 import { getAt, putAt } from '../../scripted/requests.ts'
 import { sleep } from '../../scripted/simulation.ts'

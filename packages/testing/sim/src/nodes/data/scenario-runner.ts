@@ -1,6 +1,6 @@
 /** Runs the scripted scenarios of reads, transactions, watch, expiry and maintenance from the command line. */
-import { assert } from '@base-kv/base/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { assert } from '@base-kv/base'
+import { until } from '@base-kv/test-kit'
 import { Violation } from '../../checkers/violation.ts'
 import { explain } from '../../explain.ts'
 import type { Mutant } from '../../mutants.ts'

@@ -1,7 +1,7 @@
 /** The steps and assertions that the data scenarios share. They run outside jest, so that mutants can be loaded. */
 import { isDeepStrictEqual } from 'node:util'
-import { KvError } from '@base-kv/base/internal'
-import type { GatewayRequest } from '@base-kv/server/internal'
+import { KvError } from '@base-kv/base'
+import type { GatewayRequest } from '@base-kv/server'
 import { must } from '../../checkers/violation.ts'
 import type { ClusterNode, NodeCluster } from '../../scripted/node-cluster.ts'
 import { splitAt } from '../../scripted/range-changes.ts'

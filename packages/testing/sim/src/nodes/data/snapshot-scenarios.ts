@@ -1,8 +1,8 @@
 /** Read snapshots, with transactions and range changes at the moments that random faults rarely hit. */
 import type { Snapshot } from '@base-kv/client/internal'
-import { KvCommand, KvQuery } from '@base-kv/kv-store/internal'
-import type { GatewayRequest } from '@base-kv/server/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { KvCommand, KvQuery } from '@base-kv/kv-store'
+import type { GatewayRequest } from '@base-kv/server'
+import { until } from '@base-kv/test-kit'
 import type { ClusterNode, NodeCluster } from '../../scripted/node-cluster.ts'
 import { changeReplicas, lead, mergeAt } from '../../scripted/range-changes.ts'
 import { text } from '../../scripted/requests.ts'

@@ -1,6 +1,6 @@
 /** The locks on the spans that a transaction checks, and the increments that it has prepared. */
-import { KvCommand } from '@base-kv/kv-store/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { KvCommand } from '@base-kv/kv-store'
+import { until } from '@base-kv/test-kit'
 import { mergeAt } from '../../scripted/range-changes.ts'
 import { expectEqual, type Scenario, split, values } from './scenario-steps.ts'
 import { hold, splitAndLead } from './txn-steps.ts'

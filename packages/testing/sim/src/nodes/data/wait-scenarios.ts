@@ -1,6 +1,6 @@
 /** The order in which waiters for locked keys are served, and that none of them starves. */
-import { KvCommand, KvQuery } from '@base-kv/kv-store/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { KvCommand, KvQuery } from '@base-kv/kv-store'
+import { v1 } from '@base-kv/protocol'
 import { lead, mergeAt } from '../../scripted/range-changes.ts'
 import { bytes, text } from '../../scripted/requests.ts'
 import { sleep } from '../../scripted/simulation.ts'

@@ -1,8 +1,8 @@
 /** A mirror never holds half of a transaction, and keeps advancing. */
 import { type Client, mirror, type MirrorOptions } from '@base-kv/client/internal'
-import { KvCommand, KvQuery } from '@base-kv/kv-store/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { KvCommand, KvQuery } from '@base-kv/kv-store'
+import { v1 } from '@base-kv/protocol'
+import { until } from '@base-kv/test-kit'
 import type { ClusterNode } from '../../scripted/node-cluster.ts'
 import { changeReplicas, lead, mergeAt } from '../../scripted/range-changes.ts'
 import { text } from '../../scripted/requests.ts'

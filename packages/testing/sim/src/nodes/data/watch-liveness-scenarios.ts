@@ -1,8 +1,8 @@
 /** A connected watcher that keeps up misses nothing. */
-import { toKvError } from '@base-kv/base/internal'
+import { toKvError } from '@base-kv/base'
 import type { KvClient, Watch, WatchEvent } from '@base-kv/client/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { until } from '@base-kv/test-kit/internal'
+import { v1 } from '@base-kv/protocol'
+import { until } from '@base-kv/test-kit'
 import { changeReplicas, lead, mergeAt } from '../../scripted/range-changes.ts'
 import { bytes, text } from '../../scripted/requests.ts'
 import { sleep } from '../../scripted/simulation.ts'

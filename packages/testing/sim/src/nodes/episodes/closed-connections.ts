@@ -2,9 +2,9 @@
  * Closes connections in a healed cluster, by resetting them or by killing a leader, and counts the elections. Followers cannot
  * always tell the two apart, so the rule that replaces a dead leader at once must also leave a living one mostly undisturbed.
  */
-import type { RangeId } from '@base-kv/base/internal'
-import type { Member } from '@base-kv/raft/internal'
-import type { Range } from '@base-kv/range/internal'
+import type { RangeId } from '@base-kv/base'
+import type { Member } from '@base-kv/raft'
+import type { Range } from '@base-kv/range'
 import { must } from '../../checkers/violation.ts'
 import type { Machine } from '../../stores/machine.ts'
 import { replicasText } from '../../stores/missing-replica.ts'

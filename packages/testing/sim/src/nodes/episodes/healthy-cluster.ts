@@ -1,5 +1,5 @@
 /** Checks that the tools do not refuse a cluster that has healed. */
-import type { HealthProblem } from '@base-kv/health/internal'
+import type { HealthProblem } from '@base-kv/health'
 import { must } from '../../checkers/violation.ts'
 import type { Episode, EpisodeDeps } from './episode.ts'
 

@@ -10,11 +10,11 @@ import {
   type RangeId,
   sleep,
   type StoreId,
-} from '@base-kv/base/internal'
+} from '@base-kv/base'
 import type { Client } from '@base-kv/client/internal'
-import { KvQuery } from '@base-kv/kv-store/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import type { Range } from '@base-kv/range/internal'
+import { KvQuery } from '@base-kv/kv-store'
+import { v1 } from '@base-kv/protocol'
+import type { Range } from '@base-kv/range'
 import { must } from '../../checkers/violation.ts'
 import { actAs } from '../../process-time.ts'
 import type { Machine } from '../../stores/machine.ts'

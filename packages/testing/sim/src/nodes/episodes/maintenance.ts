@@ -2,9 +2,9 @@
  * An operator who follows the tools while faults are in force. The answers are checked against what clients then get: an
  * approved stop never ends a working quorum, and `status` reports an outage while a range cannot commit.
  */
-import type { StoreId } from '@base-kv/base/internal'
-import type { RangeDescriptor } from '@base-kv/landscape/internal'
-import { configVoters, type Member } from '@base-kv/raft/internal'
+import type { StoreId } from '@base-kv/base'
+import type { RangeDescriptor } from '@base-kv/landscape'
+import { configVoters, type Member } from '@base-kv/raft'
 import { must } from '../../checkers/violation.ts'
 import type { Machine } from '../../stores/machine.ts'
 import { replicasText } from '../../stores/missing-replica.ts'

@@ -1,6 +1,6 @@
 /** The true ranges and members of a run, for the checks that depend on who holds a majority. */
-import { contains, type RangeId } from '@base-kv/base/internal'
-import type { Config, Member } from '@base-kv/raft/internal'
+import { contains, type RangeId } from '@base-kv/base'
+import type { Config, Member } from '@base-kv/raft'
 import { quorumOf } from '../../raft/members.ts'
 import type { Machine } from '../../stores/machine.ts'
 import type { NewestRange } from '../../stores/ownership.ts'

@@ -2,8 +2,8 @@
  * Makes some nodes of a healed cluster sick, a majority too, and compares what a steady load gets with what the cluster could
  * give and with what `status` says. A probe that retries would hide a range that serves only now and then.
  */
-import type { RangeId } from '@base-kv/base/internal'
-import type { ClusterHealth } from '@base-kv/health/internal'
+import type { RangeId } from '@base-kv/base'
+import type { ClusterHealth } from '@base-kv/health'
 import { must } from '../../checkers/violation.ts'
 import type { Machine } from '../../stores/machine.ts'
 import { replicasText } from '../../stores/missing-replica.ts'

@@ -2,9 +2,9 @@
  * Offers a healed cluster more large writes than one of its nodes can compact. The node may slow the ranges in which it votes,
  * so that it keeps up, but no write may fail for its sake, and no other range may wait.
  */
-import { limits } from '@base-kv/base/internal'
-import { impairmentLimits } from '@base-kv/landscape/internal'
-import { configVoters } from '@base-kv/raft/internal'
+import { limits } from '@base-kv/base'
+import { impairmentLimits } from '@base-kv/landscape'
+import { configVoters } from '@base-kv/raft'
 import { must } from '../../checkers/violation.ts'
 import { isPrompt, REQUEST_TIMEOUT_MS, showResults } from '../steady-load.ts'
 import type { Episode } from './episode.ts'

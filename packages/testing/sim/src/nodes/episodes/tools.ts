@@ -1,8 +1,8 @@
 /** The operator's commands. They call the functions behind the CLI and the admin API, at any running node. */
-import { KvError, toKvError } from '@base-kv/base/internal'
+import { KvError, toKvError } from '@base-kv/base'
 import type { KvClient } from '@base-kv/client/internal'
-import { assessHealth, type ClusterHealth, observeCluster } from '@base-kv/health/internal'
-import type { Lifecycle, NodeNames, StopCheck } from '@base-kv/http/internal'
+import { assessHealth, type ClusterHealth, observeCluster } from '@base-kv/health'
+import type { Lifecycle, NodeNames, StopCheck } from '@base-kv/http'
 import type { Machine } from '../../stores/machine.ts'
 import { nameOf } from '../open-node.ts'
 import type { Rig } from '../rig.ts'

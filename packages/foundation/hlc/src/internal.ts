@@ -1,2 +1,0 @@
-/** foundation/hlc: hybrid logical clock. */
-export * from './hybrid-clock.ts'
