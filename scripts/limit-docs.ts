@@ -1,6 +1,6 @@
 // Fills the table of the MQTT services in docs/limits.md from the limits that they enforce. With --check, only compares.
 import { readFileSync, writeFileSync } from 'node:fs'
-import { stateLimits as limits } from '../packages/services/topics/src/index.ts'
+import { stateLimits as limits } from '../packages/mqtt/topics/src/index.ts'
 
 const SECTION = /(<!-- limits:services -->\n)[^]*?(<!-- \/limits -->)/
 

@@ -71,7 +71,7 @@ export const slowUnitFiles: readonly string[] = [
   ...filesIn('packages/base-kv/client/test', ['failures']),
   ...filesIn('packages/base-kv/storage/test', ['log-renewal', 'power-cut']),
   ...filesIn('packages/base-kv/store/test', ['delegated-snapshots', 'log-retention']),
-  ...filesIn('packages/services/dist-worker/test', ['routes', 'spread']),
+  ...filesIn('packages/mqtt/dist-worker/test', ['routes', 'spread']),
   ...filesIn('packages/services/kv-store/test', [
     'coordination',
     'resumed-scans',

@@ -47,10 +47,7 @@ describe('a package compiles', () => {
   test('unchanged', () => expect(compile()).toEqual({ status: 0, text: '' }))
 
   test('but not with an import that the table does not allow', () => {
-    write(
-      `${pure}/src/wrong.ts`,
-      "import { HybridClock } from '@base-kv/hlc'\nexport const wrong = HybridClock\n",
-    )
+    write(`${pure}/src/wrong.ts`, "import { HybridClock } from '@base-kv/hlc'\nexport const wrong = HybridClock\n")
     const { status, text } = compile()
     expect(status).toBeGreaterThan(0)
     expect(text).toMatch(/wrong\.ts.*error TS|error TS6307|error TS6059/)

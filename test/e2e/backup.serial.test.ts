@@ -13,7 +13,7 @@ import {
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { KvError } from '@base-kv/base'
-import { openBrokerState } from '@base-kv/broker-state'
+import { openBrokerState } from '@base-kv/state-client'
 import { loadNodeConfig, restoreNode } from '@base-kv/daemon'
 import { until } from '@base-kv/test-kit'
 import { ownEnvironment, root, runCli } from '../harness/cli.ts'

@@ -34,7 +34,7 @@ test("the limit of a parent cgroup bounds a node's clients and a broker's messag
     fs.readFileSync = (path, options) => files[path] ?? readFileSync(path, options)
     syncBuiltinESMExports()`)
   const program = `import { processLimits } from './packages/app/config/dist/index.js'
-    import { MessageMemory } from './packages/services/mqtt-engine/dist/delivery/message-memory.js'
+    import { MessageMemory } from './packages/mqtt/mqtt-engine/dist/delivery/message-memory.js'
     const budgets = [new MessageMemory(), new MessageMemory(${512 * MIB})]
     console.log(JSON.stringify([processLimits().memoryBytes, ...budgets.map((budget) => budget.prefetchBytes)]))`
   const output = execFileSync(process.execPath, [imitation, '-e', program], { cwd: root, encoding: 'utf8' })

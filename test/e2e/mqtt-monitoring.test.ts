@@ -1,6 +1,6 @@
 /** What the commands, the admin API, the metrics and the dashboard show about real MQTT brokers. */
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { openBrokerState } from '@base-kv/broker-state'
+import { openBrokerState } from '@base-kv/state-client'
 import { ClusterEmitter } from '@base-kv/mqemitter/internal'
 import { freePorts, until } from '@base-kv/test-kit'
 import mqtt from 'mqtt'

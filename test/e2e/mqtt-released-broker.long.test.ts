@@ -1,6 +1,6 @@
 /** This broker beside a released one, on nodes of either release. */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { openBrokerState } from '@base-kv/broker-state'
+import { openBrokerState } from '@base-kv/state-client'
 import { until } from '@base-kv/test-kit'
 import {
   type BrokerProcess,

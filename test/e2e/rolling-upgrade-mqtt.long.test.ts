@@ -2,7 +2,7 @@
 import { connect } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from '@jest/globals'
-import { openBrokerState } from '@base-kv/broker-state'
+import { openBrokerState } from '@base-kv/state-client'
 import { until } from '@base-kv/test-kit'
 import mqtt, { type IClientOptions, type MqttClient } from 'mqtt'
 import { type BrokerProcess, lasting, startBroker } from '../harness/broker-process.ts'

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect } from '@jest/globals'
-import { openBrokerState } from '@base-kv/broker-state'
+import { openBrokerState } from '@base-kv/state-client'
 import { until } from '@base-kv/test-kit'
 import { fixtureCluster, unpackFixture } from '../fixtures/archive.ts'
 import { runCli } from './cli.ts'

@@ -1,6 +1,6 @@
 /** What feature level 5 added, for the compatibility tests: a session with a backlog, and a cursor in it. */
 import assert from 'node:assert/strict'
-import { openBrokerState } from '@base-kv/broker-state'
+import { openBrokerState } from '@base-kv/state-client'
 import { v1 } from '@base-kv/protocol'
 
 const tenant = 'backlogs'

@@ -1,7 +1,7 @@
 /** An MQTT 3.1.1 subscriber with a persistent session, which acknowledges only as many messages as a test tells it to. */
 import { connect } from 'node:net'
 import { until } from '@base-kv/test-kit'
-import { TestClient } from '../../packages/services/mqtt-engine/test/test-client.ts'
+import { TestClient } from '../../packages/mqtt/mqtt-engine/test/test-client.ts'
 
 export class PacedSubscriber {
   /** The payloads that an application would see, without the repetitions that QoS 1 allows. */

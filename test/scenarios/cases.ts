@@ -8,10 +8,7 @@ export async function loadCases(): Promise<readonly Case[]> {
   const simulatedRpc = new URL('simulated-rpc.ts', import.meta.url).href
   registerHooks({
     resolve: (specifier, context, next) =>
-      next(
-        specifier === '@base-kv/rpc' && context.parentURL !== simulatedRpc ? simulatedRpc : specifier,
-        context,
-      ),
+      next(specifier === '@base-kv/rpc' && context.parentURL !== simulatedRpc ? simulatedRpc : specifier, context),
   })
   return [
     ...(await import('./orders.ts')).orders,

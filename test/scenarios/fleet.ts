@@ -2,7 +2,7 @@
  * Devices with persistent sessions get the same messages, and leave, return or start clean together. The bystanders are a
  * connected subscriber and an application that makes small puts.
  */
-import { backlogLimits } from '@base-kv/broker-state'
+import { backlogLimits } from '@base-kv/state-client'
 import { until } from '@base-kv/test-kit'
 import { FleetSite, SILENCE_MS } from './fleet-site.ts'
 import type { MqttClient } from './mqtt-client.ts'

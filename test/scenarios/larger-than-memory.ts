@@ -2,7 +2,7 @@
  * The data exceeds the nodes' memory, and a read that misses the cache takes 1 ms. The bystander makes small puts and holds a
  * lock that it must renew. A leader change is a failure, unless a read of the leader hangs.
  */
-import { openBrokerState } from '@base-kv/broker-state'
+import { openBrokerState } from '@base-kv/state-client'
 import { type CurrentClient, decodeText } from '@base-kv/client/internal'
 import { v1 } from '@base-kv/protocol'
 import type { NodeCluster } from '../../packages/testing/sim/src/scripted/node-cluster.ts'

@@ -1,5 +1,5 @@
 /** The broker's server on a simulated cluster. Clients reach it through `handle`. */
-import { openBrokerState } from '@base-kv/broker-state'
+import { openBrokerState } from '@base-kv/state-client'
 import type { ClientDeps } from '@base-kv/client/internal'
 import { ClusterEmitter } from '@base-kv/mqemitter/internal'
 import { loadBrokerConfig } from '@base-kv/mqtt-broker'

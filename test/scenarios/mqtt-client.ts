@@ -1,7 +1,7 @@
 /** An MQTT 3.1.1 client on a simulated socket. It keeps 20 messages in flight, as mosquitto's clients and bridges do. */
 import type { Duplex } from 'node:stream'
 import mqtt, { type IConnectPacket, type Packet, type QoS } from 'mqtt-packet'
-import { socketPair } from '../../packages/services/mqtt-engine/test/socket-pair.ts'
+import { socketPair } from '../../packages/mqtt/mqtt-engine/test/socket-pair.ts'
 import { limitWrites } from './slow-link.ts'
 
 const WINDOW = 20

@@ -1,5 +1,5 @@
 /** Simulated code takes no time, which would hide a purge that blocks a real node's event loop. This charges for each purged key. */
-import { InboxCommand } from '@base-kv/broker-state'
+import { InboxCommand } from '@base-kv/state-client'
 import { InboxCoprocessor } from '@base-kv/inbox-store'
 import { v1 } from '@base-kv/protocol'
 import { currentActor } from '../../packages/testing/sim/src/process-time.ts'

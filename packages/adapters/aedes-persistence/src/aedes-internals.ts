@@ -28,14 +28,7 @@
  * `checkAedes` in private-members.ts verifies at start that these members exist.
  */
 import { PassThrough } from 'node:stream'
-import {
-  checkConnect,
-  ConnectRefused,
-  type Engine,
-  type Host,
-  type Listener,
-  makeStrict,
-} from '@base-kv/mqtt-engine'
+import { checkConnect, ConnectRefused, type Engine, type Host, type Listener, makeStrict } from '@base-kv/mqtt-engine'
 import * as mqtt from 'mqtt-packet'
 import { AedesLink } from './aedes-link.ts'
 import { copySharedSubscriptions, patchSubscriptions, type SubscriptionHandlers } from './aedes-subscriptions.ts'

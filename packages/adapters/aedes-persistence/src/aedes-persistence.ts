@@ -5,7 +5,7 @@
 import { Readable } from 'node:stream'
 import { setImmediate as nextTick } from 'node:timers/promises'
 import { KvError } from '@base-kv/base'
-import { allPages, type BrokerState, openBrokerState, publishedTopic } from '@base-kv/broker-state'
+import { allPages, type BrokerState, openBrokerState, publishedTopic } from '@base-kv/state-client'
 import type { ClientOptions, TokenFunction } from '@base-kv/client/internal'
 import {
   type Connection,

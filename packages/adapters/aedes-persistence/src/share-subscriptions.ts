@@ -1,5 +1,5 @@
 /** Turns aedes's SUBSCRIBE and UNSUBSCRIBE of `$share/…` filters into memberships. The engine distributes the messages. */
-import { isMembersTopic, membershipOf } from '@base-kv/broker-state'
+import { isMembersTopic, membershipOf } from '@base-kv/state-client'
 import { GroupMembers, memberOf, privateFilter, type Route } from '@base-kv/mqtt-engine'
 import type { Aedes } from 'aedes'
 import { destroyedBrokers, engines, reportFailure, sharingBrokers } from './aedes-internals.ts'

@@ -2,12 +2,12 @@
 import { currentSimulation } from '@base-kv/sim/stores'
 import type { AedesOptions } from 'aedes'
 import { Aedes } from './aedes.ts'
-import { startMqttStores, tenant } from '../../../services/mqtt-engine/test/stores.ts'
-import { type BrokerOptions, defaultHooks, type StartServices } from '../../../services/mqtt-engine/test/suites/host.ts'
-import { clientsOf } from '../../../services/mqtt-engine/test/test-client.ts'
+import { startMqttStores, tenant } from '../../../mqtt/mqtt-engine/test/stores.ts'
+import { type BrokerOptions, defaultHooks, type StartServices } from '../../../mqtt/mqtt-engine/test/suites/host.ts'
+import { clientsOf } from '../../../mqtt/mqtt-engine/test/test-client.ts'
 import { AedesPersistence, type PersistenceOptions, shareSubscriptions } from '../src/index.ts'
 
-export { publish, subscribe } from '../../../services/mqtt-engine/test/test-client.ts'
+export { publish, subscribe } from '../../../mqtt/mqtt-engine/test/test-client.ts'
 
 export type Broker = Awaited<ReturnType<Awaited<ReturnType<typeof startServices>>['broker']>>
 

@@ -1,8 +1,8 @@
 import { expect } from '@jest/globals'
-import { type Inboxes, membersTopic } from '@base-kv/broker-state'
+import { type Inboxes, membersTopic } from '@base-kv/state-client'
 import type { v1 } from '@base-kv/protocol'
 import { test } from '@base-kv/sim/stores'
-import { startInboxes } from '../../../services/inbox-store/test/inbox-cluster.ts'
+import { startInboxes } from '../../../mqtt/inbox-store/test/inbox-cluster.ts'
 import { AedesPersistence } from '../src/index.ts'
 
 const [tenant, client] = ['mqtt', 'phone']

@@ -4,17 +4,10 @@ import { test } from '@base-kv/sim/stores'
 import type { AedesOptions } from 'aedes'
 import { Aedes } from './aedes.ts'
 import { AedesPersistence } from '../src/index.ts'
-import { CLEAN, connect, connect31, raw } from '../../../services/mqtt-engine/test/raw-packets.ts'
-import { socketPair } from '../../../services/mqtt-engine/test/socket-pair.ts'
-import {
-  exchange,
-  messages,
-  outcome,
-  send,
-  settle,
-  subscribeAll,
-} from '../../../services/mqtt-engine/test/exchanges.ts'
-import { conformanceSuite } from '../../../services/mqtt-engine/test/suites/conformance.ts'
+import { CLEAN, connect, connect31, raw } from '../../../mqtt/mqtt-engine/test/raw-packets.ts'
+import { socketPair } from '../../../mqtt/mqtt-engine/test/socket-pair.ts'
+import { exchange, messages, outcome, send, settle, subscribeAll } from '../../../mqtt/mqtt-engine/test/exchanges.ts'
+import { conformanceSuite } from '../../../mqtt/mqtt-engine/test/suites/conformance.ts'
 import { publish, startHost, startServices } from './brokers.ts'
 
 const start = async (options: AedesOptions = {}) => (await startServices()).broker({}, options)

@@ -7,7 +7,7 @@ import { Aedes } from './aedes.ts'
 import { TESTED_AEDES } from '../src/private-members.ts'
 import { AedesPersistence } from '../src/index.ts'
 import { MESSAGE_BYTES_MAX } from '@base-kv/mqtt-engine'
-import { deliverySuite } from '../../../services/mqtt-engine/test/suites/delivery.ts'
+import { deliverySuite } from '../../../mqtt/mqtt-engine/test/suites/delivery.ts'
 import { publish, startHost, startServices } from './brokers.ts'
 
 const numbers = (count: number) => Array.from({ length: count }, (_, at) => String(at))

@@ -5,7 +5,7 @@ import { limits, withResolvers } from '@base-kv/base'
 import { test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit'
 import type { PublishPacket } from 'aedes'
-import { flowControlSuite } from '../../../services/mqtt-engine/test/suites/flow-control.ts'
+import { flowControlSuite } from '../../../mqtt/mqtt-engine/test/suites/flow-control.ts'
 import { type Broker, publish, startHost, startServices } from './brokers.ts'
 
 const MIB = 1024 * 1024

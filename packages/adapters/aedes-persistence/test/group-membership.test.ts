@@ -7,7 +7,7 @@ import { sleep, test } from '@base-kv/sim/stores'
 import type { Client } from 'aedes'
 import { DRAIN_MS } from '@base-kv/mqtt-engine'
 import { MemberListeners } from '../src/member-listeners.ts'
-import { groupMembershipSuite } from '../../../services/mqtt-engine/test/suites/group-membership.ts'
+import { groupMembershipSuite } from '../../../mqtt/mqtt-engine/test/suites/group-membership.ts'
 import { type Broker, startHost, startServices, subscribe } from './brokers.ts'
 
 const GROUP = '$share/g/a/b'

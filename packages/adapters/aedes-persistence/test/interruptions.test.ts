@@ -1,7 +1,7 @@
 import { expect } from '@jest/globals'
 import { test } from '@base-kv/sim/stores'
-import { send } from '../../../services/mqtt-engine/test/exchanges.ts'
-import { interruptionsSuite } from '../../../services/mqtt-engine/test/suites/interruptions.ts'
+import { send } from '../../../mqtt/mqtt-engine/test/exchanges.ts'
+import { interruptionsSuite } from '../../../mqtt/mqtt-engine/test/suites/interruptions.ts'
 import { publish, startHost, startServices } from './brokers.ts'
 
 interruptionsSuite(startHost)

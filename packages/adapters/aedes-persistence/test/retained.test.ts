@@ -1,7 +1,7 @@
 /** The shared suite, and the cases that concern only aedes. */
 import { expect, jest } from '@jest/globals'
 import { test } from '@base-kv/sim/stores'
-import { retainedSuite } from '../../../services/mqtt-engine/test/suites/retained.ts'
+import { retainedSuite } from '../../../mqtt/mqtt-engine/test/suites/retained.ts'
 import { type Broker, publish, startHost, startServices } from './brokers.ts'
 
 const retain = (payload: string, qos = 1, topic = 'a/b') => publish(payload, qos, { retain: true, topic })

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events'
 import { expect } from '@jest/globals'
-import { Incarnations } from '@base-kv/broker-state'
+import { Incarnations } from '@base-kv/state-client'
 import { v1 } from '@base-kv/protocol'
 import { sleep, test } from '@base-kv/sim/stores'
 import type { AedesPersistence } from '../src/aedes-persistence.ts'

@@ -2,7 +2,7 @@
 import { expect, jest } from '@jest/globals'
 import { DRAIN_MS } from '@base-kv/mqtt-engine'
 import { sleep, test } from '@base-kv/sim/stores'
-import { tenant } from '../../../services/mqtt-engine/test/stores.ts'
+import { tenant } from '../../../mqtt/mqtt-engine/test/stores.ts'
 import { type Broker, publish, startServices, subscribe } from './brokers.ts'
 
 async function filtersOf({ persistence }: Broker, client = 'c'): Promise<unknown[]> {

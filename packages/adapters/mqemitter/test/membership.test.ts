@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { silentLog as log } from '@base-kv/base'
-import { LiveHub } from '@base-kv/live'
+import { LiveHub } from '@base-kv/pubsub'
 import { startRpcServer } from '@base-kv/rpc'
 import { until } from '@base-kv/test-kit'
 import { ClusterEmitter } from '../src/internal.ts'

@@ -1,5 +1,5 @@
 import { silentLog as log } from '@base-kv/base'
-import { LiveHub } from '@base-kv/live'
+import { LiveHub } from '@base-kv/pubsub'
 import { type BidiStream, startRpcServer } from '@base-kv/rpc'
 
 export function startNode({ bind = '127.0.0.1:0', filtersMax = 10 } = {}) {

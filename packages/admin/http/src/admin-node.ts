@@ -5,7 +5,7 @@ import type { ClusterHealth } from '@base-kv/health'
 import type { History } from '@base-kv/history'
 import type { Landscape } from '@base-kv/landscape'
 import type { RpcChannel, WriteId } from '@base-kv/rpc'
-import type { BalancerControl } from '@base-kv/steering'
+import type { BalancerControl } from '@base-kv/control'
 import type { CursorBases } from './keys/event-ids.ts'
 import type { Lifecycle } from './lifecycle.ts'
 import type { MqttOverview } from './mqtt-overview.ts'
@@ -37,7 +37,7 @@ export interface AdminNode {
   /** Null while the node starts or stops. */
   history(): History | null
   /** The balancers of the whole cluster. */
-  steering(): BalancerControl
+  balancerControl(): BalancerControl
   /** Durably enables a feature level in this node's stores. The other nodes follow through gossip. */
   enableLevel(level: number): Promise<void>
   /** A shared client for range management. Do not close it. */

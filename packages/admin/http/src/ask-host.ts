@@ -1,7 +1,7 @@
 import { KvError, type KvErrorCode, receivedReason, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { RpcChannel } from '@base-kv/rpc'
-import { WHAT_IF_MAX_MS } from '@base-kv/steering'
+import { WHAT_IF_MAX_MS } from '@base-kv/control'
 import type { AdminNode } from './admin-node.ts'
 import { ADMIN_PATH } from './admin-service.ts'
 import { HttpError, type Problem } from './problem.ts'

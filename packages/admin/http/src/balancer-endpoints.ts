@@ -1,7 +1,7 @@
 /** Inspects and controls the balancers of the whole cluster. */
 import { Type } from '@sinclair/typebox'
 import { coerceQuantities, KvError, nearest } from '@base-kv/base'
-import type { BalancerState, Change, Changed, NamedBalancer } from '@base-kv/steering'
+import type { BalancerState, Change, Changed, NamedBalancer } from '@base-kv/control'
 import type { AdminNode } from './admin-node.ts'
 import { DEFAULT_STORE, endpoint, isOn } from './endpoint.ts'
 import { landscapeOf } from './landscape-endpoints.ts'
@@ -119,7 +119,7 @@ export const balancerEndpoints = [
     handle: (node, given) => {
       const { store, className, shortName } = balancerOf(node, given)
       const name = given.balancer_factory_class
-      const states = [...(node.steering().states(store).get(className) ?? [])]
+      const states = [...(node.balancerControl().states(store).get(className) ?? [])]
       const shown = states
         .sort(([a], [b]) => (a < b ? -1 : 1))
         .map(([id, state]) => [id, stateJson(state, isOn(given.details))])
@@ -157,7 +157,7 @@ export const balancerEndpoints = [
     answers: mapOf(Type.Union([Type.Number(), names]), 'Values by rule name'),
     handle: (node, given) => {
       const { store, className } = balancerOf(node, given)
-      const chosen = Object.entries(node.steering().override(store, className)?.rules ?? {})
+      const chosen = Object.entries(node.balancerControl().override(store, className)?.rules ?? {})
       // Sorted, because nodes receive overrides in different orders.
       if (chosen.length > 0) return Object.fromEntries(chosen.sort(([a], [b]) => (a < b ? -1 : 1)))
       throw new KvError('NotFound', `No rules override is set: ${className}`, {
@@ -217,7 +217,7 @@ function stateJson(
 /** @throws KvError NotFound */
 function balancersOf(node: AdminNode, store: string): readonly NamedBalancer[] {
   landscapeOf(node, store)
-  return node.steering().balancers(store)
+  return node.balancerControl().balancers(store)
 }
 
 interface Meant extends NamedBalancer {
@@ -244,7 +244,7 @@ export function balancerOf(node: AdminNode, given: Readonly<Record<(typeof which
 
 /** @throws KvError unless it is accepted */
 async function change(node: AdminNode, { store, className }: Meant, wanted: Change): Promise<object> {
-  const changed = await node.steering().change(store, className, wanted)
+  const changed = await node.balancerControl().change(store, className, wanted)
   switch (changed.kind) {
     case 'accepted':
       return {}

@@ -61,7 +61,7 @@ export class BalancerNames {
 
   /** Also knows the nodes that were removed since this one started. */
   nodeOf(store: string): string | undefined {
-    return this.#live.get(store) ?? this.#node.steering().nodeOf?.(store) ?? this.#memberName(store)
+    return this.#live.get(store) ?? this.#node.balancerControl().nodeOf?.(store) ?? this.#memberName(store)
   }
 
   /** Replaces store and range IDs. A name that only looks like one, such as that of a machine or zone, stays as it is. */

@@ -1,7 +1,7 @@
 /** What the balancers would do now, and what they did, with their reasons. */
 import { KvError } from '@base-kv/base'
 import { type Command, versionNumber } from '@base-kv/landscape'
-import type { Plan } from '@base-kv/steering'
+import type { Plan } from '@base-kv/control'
 import type { AdminNode } from './admin-node.ts'
 import { askOthers } from './ask-others.ts'
 import { BalancerNames, figuresField, type Reasoned } from './balancer-names.ts'
@@ -82,7 +82,7 @@ export const decisionEndpoints = [
     ),
     async handle(node, { store_name = DEFAULT_STORE, local }) {
       const { stores } = landscapeOf(node, store_name)
-      const own = node.steering().plan(store_name)
+      const own = node.balancerControl().plan(store_name)
       if (own) return planJson(own, new BalancerNames(node, store_name))
       // Only balancers plan, and they run where the stores are.
       const path = `${PLAN}?store_name=${encodeURIComponent(store_name)}&local`
@@ -170,7 +170,7 @@ const inOrder = (logs: readonly Decision[][]): Decision[] =>
 function ownDecisions(node: AdminNode, service: string): Decision[] {
   const store = landscapeOf(node, service).stores.find(({ host }) => host === node.host)?.id ?? null
   return node
-    .steering()
+    .balancerControl()
     .decided(service)
     .map(({ atWallMs, balancer, what, reason, figures, command, code }) => {
       const at = new Date(atWallMs).toISOString()

@@ -2,7 +2,7 @@
 import { Type } from '@sinclair/typebox'
 import { type Boundary, coerceQuantities, KvError, type StoreId } from '@base-kv/base'
 import { type Command, LOAD_SCALES_MS } from '@base-kv/landscape'
-import { type Inspector, NEW_NODES_MAX, type Projection, type Usage, WHAT_IF_MAX_MS } from '@base-kv/steering'
+import { type Inspector, NEW_NODES_MAX, type Projection, type Usage, WHAT_IF_MAX_MS } from '@base-kv/control'
 import type { AdminNode } from './admin-node.ts'
 import { askHost } from './ask-host.ts'
 import { balancerOf, invalidRules, ruleOverrides } from './balancer-endpoints.ts'
@@ -235,7 +235,7 @@ export const explainEndpoints = [
 /** Null if the request must be forwarded, because balancers run only where the service is hosted. */
 function inspectorOf(node: AdminNode, service: string, local: string | undefined): Inspector | null {
   landscapeOf(node, service)
-  const inspector = node.steering().inspect(service)
+  const inspector = node.balancerControl().inspect(service)
   if (!inspector && isOn(local)) throw new KvError('TryLater', `this node does not host ${service}`)
   return inspector
 }

@@ -2,7 +2,7 @@
 import { Type } from '@sinclair/typebox'
 import { KvError } from '@base-kv/base'
 import { effectiveRoute, storeOf } from '@base-kv/landscape'
-import type { PinBook, PinTarget } from '@base-kv/steering'
+import type { PinBook, PinTarget } from '@base-kv/control'
 import type { AdminNode } from './admin-node.ts'
 import { awaitRoute } from './await-route.ts'
 import { rangeNamed } from './balancer-names.ts'
@@ -134,4 +134,4 @@ function refuseOutage(node: AdminNode, store: string, led: ReadonlySet<string>):
   if (outage) throw new KvError('TryLater', `cannot pin all ranges: ${outage.message}`, { hint: OUTAGE_HINT })
 }
 
-const pinsOf = (node: AdminNode): PinBook => node.steering().pins
+const pinsOf = (node: AdminNode): PinBook => node.balancerControl().pins

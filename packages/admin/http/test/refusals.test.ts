@@ -1,7 +1,7 @@
 /** Answers that real nodes give only now and then. */
 import { afterEach, describe, expect, test } from '@jest/globals'
 import { landscapeOf } from '@base-kv/landscape'
-import type { Changed } from '@base-kv/steering'
+import type { Changed } from '@base-kv/control'
 import type { AdminServer } from '../src/index.ts'
 import { startTestServer, store } from './test-server.ts'
 

@@ -5,7 +5,7 @@ import { assessHealth } from '@base-kv/health'
 import { landscapeOf, type StoreDescriptor } from '@base-kv/landscape'
 import { v1 } from '@base-kv/protocol'
 import type { RpcChannel, TlsOptions } from '@base-kv/rpc'
-import type { Changed, Plan, BalancerControl } from '@base-kv/steering'
+import type { Changed, Plan, BalancerControl } from '@base-kv/control'
 import { type AdminNode, type AdminServer, type KeyRoutesOptions, startAdminServer } from '../src/index.ts'
 
 const clock = { monotonicMs: () => 0, wallMs: () => 0 }
@@ -51,7 +51,7 @@ export function startTestServer({
   access,
   overrides = {},
 }: TestNode = {}): Promise<AdminServer> {
-  const steering: BalancerControl = {
+  const balancerControl: BalancerControl = {
     stores: ['kv.store'],
     balancers: () => [balancer],
     states: () => new Map(),
@@ -76,7 +76,7 @@ export function startTestServer({
     mqtt: noCluster,
     others: () => others.map(channelTo),
     figures: () => [],
-    steering: () => steering,
+    balancerControl: () => balancerControl,
     pictureAgeMs: () => 0,
     client: noCluster,
     keys: noCluster,

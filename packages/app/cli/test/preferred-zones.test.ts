@@ -1,7 +1,7 @@
 /** The rule `preferredZones`, from the configuration, the command line and HTTP, against a scripted cluster. */
 import { expect, jest } from '@jest/globals'
 import { type ClusterNode, NodeCluster, sleep, splitAt, test, withBalancers } from '@base-kv/sim/nodes'
-import { NodeBalancers } from '@base-kv/steering'
+import { NodeBalancers } from '@base-kv/control'
 import { ok, run } from './simulated-cli.ts'
 
 const RULES = '/store/balancer/rules?store_name=kv.store&balancer_factory_class=range-leader'

@@ -13,7 +13,7 @@ import {
   text,
   voters,
 } from '@base-kv/sim/nodes'
-import { PinBook } from '@base-kv/steering'
+import { PinBook } from '@base-kv/control'
 import { until } from '@base-kv/test-kit'
 import { ok, preSplit, run, start } from './simulated-cli.ts'
 

@@ -1,6 +1,6 @@
 /** Runs commands in this process against a scripted cluster: the clients and channels that they open are the simulator's. */
 import { jest } from '@jest/globals'
-import * as brokerState from '@base-kv/broker-state'
+import * as brokerState from '@base-kv/state-client'
 import * as client from '@base-kv/client/internal'
 import { v1 } from '@base-kv/protocol'
 import * as rpc from '@base-kv/rpc'
@@ -12,7 +12,7 @@ jest.unstable_mockModule('@base-kv/client/internal', () => ({
   ...client,
   openClient: (options: client.ClientOptions) => client.openClient(options, deps),
 }))
-jest.unstable_mockModule('@base-kv/broker-state', () => ({
+jest.unstable_mockModule('@base-kv/state-client', () => ({
   ...brokerState,
   openBrokerState: (options: client.ClientOptions) => brokerState.openBrokerState(options, deps),
 }))

@@ -5,7 +5,7 @@
 import { limits, DEFAULT_MEMORY_BYTES } from '@base-kv/base'
 import { distDefaults } from '@base-kv/dist-worker'
 import { inboxDefaults } from '@base-kv/inbox-store'
-import { LIVE_FILTERS_MAX } from '@base-kv/live'
+import { LIVE_FILTERS_MAX } from '@base-kv/pubsub'
 import { defaultTopicLimits } from '@base-kv/topics'
 import type { SettingSpec, SettingType } from './setting-spec.ts'
 import { serviceSettings } from './service-settings.ts'

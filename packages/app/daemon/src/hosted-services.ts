@@ -9,7 +9,7 @@ import type { Coprocessor } from '@base-kv/range'
 import { RetainCoprocessor, retainService } from '@base-kv/retain-store'
 import type { ServiceTable } from '@base-kv/rpc'
 import type { Gateway } from '@base-kv/server'
-import type { SweeperOptions } from '@base-kv/serving'
+import type { SweeperOptions } from '@base-kv/service-common'
 import type { NodeConfig } from './config/index.ts'
 
 export interface ServiceDeps {

@@ -3,13 +3,7 @@
  * rate-limited, because in a large cluster some range is always changing.
  */
 import { type Clock, type RangeId, type StoreId, WorkThrottle } from '@base-kv/base'
-import {
-  effectiveRoute,
-  pieceOf,
-  type Pieces,
-  type RangeDescriptor,
-  type RouteEntry,
-} from '@base-kv/landscape'
+import { effectiveRoute, pieceOf, type Pieces, type RangeDescriptor, type RouteEntry } from '@base-kv/landscape'
 import type { LandscapeView } from '@base-kv/overlay'
 import type { Directory } from '@base-kv/server'
 import { landscapesOf } from './landscapes.ts'

@@ -1,6 +1,6 @@
 import { expect, jest } from '@jest/globals'
-import { openBrokerState } from '@base-kv/broker-state'
-import { BrokerMonitor, type KnownBroker } from '@base-kv/live'
+import { openBrokerState } from '@base-kv/state-client'
+import { BrokerMonitor, type KnownBroker } from '@base-kv/pubsub'
 import { sleep, startNodes, test } from '@base-kv/sim/nodes'
 
 test('a session is counted only until it expires', async () => {

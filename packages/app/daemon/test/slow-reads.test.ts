@@ -1,6 +1,6 @@
 /** Complete nodes whose gets wait for the disk. No kind of request may block a node for long, or get another result. */
 import { expect } from '@jest/globals'
-import { openBrokerState } from '@base-kv/broker-state'
+import { openBrokerState } from '@base-kv/state-client'
 import { decodeText } from '@base-kv/client/internal'
 import { sleep, test } from '@base-kv/sim/nodes'
 import { COUNT, keys, onColdData, start, startFilled, times } from './cold-data.ts'

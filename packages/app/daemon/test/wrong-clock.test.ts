@@ -1,6 +1,6 @@
 /** One node's wall clock is days ahead or behind. */
 import { expect } from '@jest/globals'
-import { openBrokerState } from '@base-kv/broker-state'
+import { openBrokerState } from '@base-kv/state-client'
 import { lead, type NodeCluster, noBalancers, sleep, splitAt, startNodes, test } from '@base-kv/sim/nodes'
 import { DAY_MS, expectExpiryAt, HOUR_MS, type Node, READERS, SKEWS, startSkewed, ttlAtReplica } from './wrong-clock.ts'
 

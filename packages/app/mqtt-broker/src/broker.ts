@@ -4,18 +4,11 @@ import { dirname } from 'node:path'
 import type { Duplex } from 'node:stream'
 import { TokenVerifier } from '@base-kv/access'
 import type { Log } from '@base-kv/base'
-import { type BrokerState, openBrokerState } from '@base-kv/broker-state'
+import { type BrokerState, openBrokerState } from '@base-kv/state-client'
 import { type FollowedFiles, processLimits, realClock, realTimers } from '@base-kv/config'
 import { answerQuestions, ClusterEmitter } from '@base-kv/mqemitter/internal'
 import { IN_FLIGHT_DEFAULT, Reason, reasonError } from '@base-kv/mqtt-engine'
-import {
-  type ClientLog,
-  clientLog,
-  expiryMsOf,
-  parseCertificates,
-  type TlsOptions,
-  transportOf,
-} from '@base-kv/rpc'
+import { type ClientLog, clientLog, expiryMsOf, parseCertificates, type TlsOptions, transportOf } from '@base-kv/rpc'
 import { Access } from './access.ts'
 import { createAdminServer } from './admin-server.ts'
 import { Admission } from './admission.ts'

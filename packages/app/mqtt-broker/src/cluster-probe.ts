@@ -1,7 +1,7 @@
 /** Whether the cluster can serve a broker. A linearizable read succeeds only while its range has a leader with a quorum. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isRetryableIfIdempotent, KvError, type Log, retry, toKvError } from '@base-kv/base'
-import type { BrokerState } from '@base-kv/broker-state'
+import type { BrokerState } from '@base-kv/state-client'
 import { throttledWarn } from '@base-kv/rpc'
 
 const PROBE_MS = 2_000

@@ -1,6 +1,6 @@
 /** What `mqtt session del` does with the session's jobs. */
 import { KvError } from '@base-kv/base'
-import { type BrokerState, membershipOf } from '@base-kv/broker-state'
+import { type BrokerState, membershipOf } from '@base-kv/state-client'
 import { ClusterEmitter } from '@base-kv/mqemitter/internal'
 import { type Emitter, handOverJobs, SessionLost } from '@base-kv/mqtt-engine'
 

@@ -1,6 +1,6 @@
 /** A subscriber that falls behind costs only itself. bursts.long.test.ts has the real sizes. */
 import { expect } from '@jest/globals'
-import { backlogLimits, QUEUE_MAX_RAISE } from '@base-kv/broker-state'
+import { backlogLimits, QUEUE_MAX_RAISE } from '@base-kv/state-client'
 import { handOverJobs } from '@base-kv/mqtt-engine'
 import { sleep, test } from '@base-kv/sim/stores'
 import { createMetrics } from '../src/metrics.ts'

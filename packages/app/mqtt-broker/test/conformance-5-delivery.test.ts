@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect } from '@jest/globals'
 import { test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit'
-import { exchange, messages, outcome, send, settle } from '../../../services/mqtt-engine/test/exchanges.ts'
+import { exchange, messages, outcome, send, settle } from '../../../mqtt/mqtt-engine/test/exchanges.ts'
 import {
   connect5,
   field,
@@ -13,8 +13,8 @@ import {
   WILL,
   WILL_QOS_1,
   WILL_RETAIN,
-} from '../../../services/mqtt-engine/test/raw-packets.ts'
-import type { TestClient } from '../../../services/mqtt-engine/test/test-client.ts'
+} from '../../../mqtt/mqtt-engine/test/raw-packets.ts'
+import type { TestClient } from '../../../mqtt/mqtt-engine/test/test-client.ts'
 import type { ServerOptions } from '../src/server/server-types.ts'
 import { publish, startServices } from './servers.ts'
 

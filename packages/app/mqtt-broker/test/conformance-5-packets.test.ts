@@ -12,7 +12,7 @@ import {
   settle,
   subscribeAll,
   unsubscribe,
-} from '../../../services/mqtt-engine/test/exchanges.ts'
+} from '../../../mqtt/mqtt-engine/test/exchanges.ts'
 import {
   CLEAN,
   connect5,
@@ -26,7 +26,7 @@ import {
   WILL_QOS_1,
   WILL_QOS_2,
   WILL_RETAIN,
-} from '../../../services/mqtt-engine/test/raw-packets.ts'
+} from '../../../mqtt/mqtt-engine/test/raw-packets.ts'
 import { INCOMING_MAX, type ServerOptions } from '../src/server/server-types.ts'
 import { publish, startServices, subscribe } from './servers.ts'
 

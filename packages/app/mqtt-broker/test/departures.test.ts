@@ -2,7 +2,7 @@
 import { expect } from '@jest/globals'
 import { sleep, test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit'
-import { send } from '../../../services/mqtt-engine/test/exchanges.ts'
+import { send } from '../../../mqtt/mqtt-engine/test/exchanges.ts'
 import { HEARTBEAT_MS, lasting, startCluster, tenant } from './failing-brokers.ts'
 import { type Broker, publish } from './servers.ts'
 

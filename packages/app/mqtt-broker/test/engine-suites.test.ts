@@ -1,14 +1,14 @@
 /** The suites that every host of the engine passes. */
 import { describe } from '@jest/globals'
-import { batchGateSuite } from '../../../services/mqtt-engine/test/suites/batch-gate.ts'
-import { conformanceSuite } from '../../../services/mqtt-engine/test/suites/conformance.ts'
-import { deliverySuite } from '../../../services/mqtt-engine/test/suites/delivery.ts'
-import { emitOrderSuite } from '../../../services/mqtt-engine/test/suites/emit-order.ts'
-import { flowControlSuite } from '../../../services/mqtt-engine/test/suites/flow-control.ts'
-import { groupMembershipSuite } from '../../../services/mqtt-engine/test/suites/group-membership.ts'
-import { lowDiskSuite } from '../../../services/mqtt-engine/test/suites/low-disk.ts'
-import { retainedSuite } from '../../../services/mqtt-engine/test/suites/retained.ts'
-import { willScanSuite } from '../../../services/mqtt-engine/test/suites/will-scan.ts'
+import { batchGateSuite } from '../../../mqtt/mqtt-engine/test/suites/batch-gate.ts'
+import { conformanceSuite } from '../../../mqtt/mqtt-engine/test/suites/conformance.ts'
+import { deliverySuite } from '../../../mqtt/mqtt-engine/test/suites/delivery.ts'
+import { emitOrderSuite } from '../../../mqtt/mqtt-engine/test/suites/emit-order.ts'
+import { flowControlSuite } from '../../../mqtt/mqtt-engine/test/suites/flow-control.ts'
+import { groupMembershipSuite } from '../../../mqtt/mqtt-engine/test/suites/group-membership.ts'
+import { lowDiskSuite } from '../../../mqtt/mqtt-engine/test/suites/low-disk.ts'
+import { retainedSuite } from '../../../mqtt/mqtt-engine/test/suites/retained.ts'
+import { willScanSuite } from '../../../mqtt/mqtt-engine/test/suites/will-scan.ts'
 import { startHost } from './servers.ts'
 
 describe('batch gate', () => batchGateSuite(startHost))

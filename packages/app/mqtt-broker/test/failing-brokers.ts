@@ -3,8 +3,8 @@ import { sleep } from '@base-kv/sim/stores'
 import type { Permissions, ServerOptions } from '../src/server/server-types.ts'
 import { type Broker, startServices } from './servers.ts'
 
-export { tenant } from '../../../services/mqtt-engine/test/stores.ts'
-export type { TestClient } from '../../../services/mqtt-engine/test/test-client.ts'
+export { tenant } from '../../../mqtt/mqtt-engine/test/stores.ts'
+export type { TestClient } from '../../../mqtt/mqtt-engine/test/test-client.ts'
 
 export const HEARTBEAT_MS = 2_000
 

@@ -1,6 +1,6 @@
 /** Shared subscriptions as job queues: which member gets a message, and when one is dropped. */
 import { expect } from '@jest/globals'
-import { backlogLimits, inboxCalls, InboxCommand } from '@base-kv/broker-state'
+import { backlogLimits, inboxCalls, InboxCommand } from '@base-kv/state-client'
 import { sleep, test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit'
 import { defaultTopicLimits } from '@base-kv/topics'

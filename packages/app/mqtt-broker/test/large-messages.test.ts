@@ -1,7 +1,7 @@
 /** Large messages for many clients on slow links: they share their payload, stay within the memory budget, and all arrive. */
 import { expect } from '@jest/globals'
 import { KvError } from '@base-kv/base'
-import { inboxCalls } from '@base-kv/broker-state'
+import { inboxCalls } from '@base-kv/state-client'
 import { v1 } from '@base-kv/protocol'
 import { sleep, test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit'

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict'
 import { KvError } from '@base-kv/base'
 import { currentSimulation, sleep, test } from '@base-kv/sim/stores'
-import type { TestClient } from '../../../services/mqtt-engine/test/test-client.ts'
+import type { TestClient } from '../../../mqtt/mqtt-engine/test/test-client.ts'
 import { BrokerModel, type Message } from './broker-model.ts'
 import { type Broker, startServices } from './servers.ts'
 

@@ -1,6 +1,6 @@
 /** What sending from a session's queue costs, and how live messages stand in for reading it. */
 import { expect } from '@jest/globals'
-import { backlogLimits, deliveryCalls, inboxCalls, InboxCommand } from '@base-kv/broker-state'
+import { backlogLimits, deliveryCalls, inboxCalls, InboxCommand } from '@base-kv/state-client'
 import { v1 } from '@base-kv/protocol'
 import { sleep, test } from '@base-kv/sim/stores'
 import { lasting, unavailable } from './failing-brokers.ts'

@@ -1,5 +1,5 @@
 /** A persistent subscriber on one broker, and a publisher on another. */
-import { inboxCalls } from '@base-kv/broker-state'
+import { inboxCalls } from '@base-kv/state-client'
 import { sleep } from '@base-kv/sim/stores'
 import { type FailingBroker, startCluster, type TestClient } from './failing-brokers.ts'
 

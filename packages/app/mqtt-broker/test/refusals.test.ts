@@ -4,7 +4,7 @@ import { describe, expect } from '@jest/globals'
 import { MESSAGE_BYTES_MAX } from '@base-kv/mqtt-engine'
 import { test } from '@base-kv/sim/stores'
 import * as mqtt from 'mqtt-packet'
-import { inboxDefaults } from '../../../services/inbox-store/src/index.ts'
+import { inboxDefaults } from '../../../mqtt/inbox-store/src/index.ts'
 import {
   exchange,
   messages,
@@ -13,8 +13,8 @@ import {
   settle,
   subscribeAll,
   unsubscribe,
-} from '../../../services/mqtt-engine/test/exchanges.ts'
-import { field, raw, uint16, WILL, WILL_QOS_1, WILL_RETAIN } from '../../../services/mqtt-engine/test/raw-packets.ts'
+} from '../../../mqtt/mqtt-engine/test/exchanges.ts'
+import { field, raw, uint16, WILL, WILL_QOS_1, WILL_RETAIN } from '../../../mqtt/mqtt-engine/test/raw-packets.ts'
 import { type Broker, publish, startServices, subscribe } from './servers.ts'
 
 const start = async (options = {}) => (await startServices()).broker(options)

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import type { Duplex } from 'node:stream'
 import { currentSimulation, sleep } from '@base-kv/sim/stores'
 import * as mqtt from 'mqtt-packet'
-import { socketPair } from '../../../services/mqtt-engine/test/socket-pair.ts'
+import { socketPair } from '../../../mqtt/mqtt-engine/test/socket-pair.ts'
 import type { Delivery } from './overlap-model.ts'
 import type { Broker } from './servers.ts'
 

@@ -3,14 +3,14 @@ import { AssertionError } from '@base-kv/base'
 import { LATEST_LEVEL } from '@base-kv/landscape'
 import { IN_FLIGHT_DEFAULT, Reason, reasonError } from '@base-kv/mqtt-engine'
 import { currentSimulation } from '@base-kv/sim/stores'
-import { startMqttStores, tenant } from '../../../services/mqtt-engine/test/stores.ts'
-import { type BrokerOptions, defaultHooks, type StartServices } from '../../../services/mqtt-engine/test/suites/host.ts'
-import { clientsOf } from '../../../services/mqtt-engine/test/test-client.ts'
+import { startMqttStores, tenant } from '../../../mqtt/mqtt-engine/test/stores.ts'
+import { type BrokerOptions, defaultHooks, type StartServices } from '../../../mqtt/mqtt-engine/test/suites/host.ts'
+import { clientsOf } from '../../../mqtt/mqtt-engine/test/test-client.ts'
 import { MqttServer, type ServerDeps } from '../src/server/mqtt-server.ts'
 import type { Permissions, ServerEvents, ServerOptions } from '../src/server/server-types.ts'
 import { allowEverything, ignoreEvents } from './server-defaults.ts'
 
-export { publish, subscribe } from '../../../services/mqtt-engine/test/test-client.ts'
+export { publish, subscribe } from '../../../mqtt/mqtt-engine/test/test-client.ts'
 
 export type Broker = Awaited<ReturnType<Awaited<ReturnType<typeof startServices>>['broker']>>
 

@@ -1,6 +1,6 @@
 /** When a will with a Will Delay Interval is published, also across takeovers and failures. */
 import { expect } from '@jest/globals'
-import { inboxCalls } from '@base-kv/broker-state'
+import { inboxCalls } from '@base-kv/state-client'
 import { sleep, test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit'
 import { HEARTBEAT_MS, lasting, sleepUntil, startCluster, tenant, unavailable } from './failing-brokers.ts'

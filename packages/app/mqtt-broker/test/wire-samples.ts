@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import type { Random } from '@base-kv/base'
 import * as mqtt from 'mqtt-packet'
-import { fixedHeader } from '../../../services/mqtt-engine/test/raw-packets.ts'
+import { fixedHeader } from '../../../mqtt/mqtt-engine/test/raw-packets.ts'
 
 export const encode = (packet: object, protocolVersion: number): Buffer =>
   mqtt.generate(packet as mqtt.Packet, { protocolVersion })

@@ -13,13 +13,7 @@ import {
   type Timers,
   WorkThrottle,
 } from '@base-kv/base'
-import {
-  type Command,
-  effectiveRoute,
-  emptyLandscape,
-  type Landscape,
-  type RangeVersion,
-} from '@base-kv/landscape'
+import { type Command, effectiveRoute, emptyLandscape, type Landscape, type RangeVersion } from '@base-kv/landscape'
 import type { Timestamps, View } from './balancer.ts'
 import { type BalancerConflict, type BalancerStatus, conflictsIn, statusesOf } from './balancer-status.ts'
 import { Conflicts } from './conflicts.ts'

@@ -5,13 +5,7 @@
  * Moves that failed before go last, so that a move that always fails cannot starve the others.
  */
 import { AssertionError, type RangeId, type StoreId } from '@base-kv/base'
-import {
-  type Command,
-  impairmentLimits,
-  rangesOf,
-  type RouteEntry,
-  type StoreDescriptor,
-} from '@base-kv/landscape'
+import { type Command, impairmentLimits, rangesOf, type RouteEntry, type StoreDescriptor } from '@base-kv/landscape'
 import type { Balancer, Evidence, Move, Outcome, Timestamps, View } from './balancer.ts'
 import { checkedOutcome } from './checked-outcome.ts'
 import { Conflicts, type Suppression } from './conflicts.ts'

@@ -4,13 +4,7 @@
  */
 import { KvError, silentLog } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
-import {
-  type BidiStream,
-  type ReplyStream,
-  type RpcServer,
-  type ServiceTable,
-  startRpcServer,
-} from '@base-kv/rpc'
+import { type BidiStream, type ReplyStream, type RpcServer, type ServiceTable, startRpcServer } from '@base-kv/rpc'
 import { createServer, type Server, type Socket } from 'node:net'
 
 export type Fate =

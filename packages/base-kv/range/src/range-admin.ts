@@ -1,11 +1,6 @@
 /** Administrative operations on a range, called on its leader by operators and balancers. */
 import { assert, KvError, type RangeId, rangeIdFromBytes, type StoreId } from '@base-kv/base'
-import {
-  type RangeStatistics,
-  type RangeVersion,
-  type ReplicaDescriptor,
-  storeLabel,
-} from '@base-kv/landscape'
+import { type RangeStatistics, type RangeVersion, type ReplicaDescriptor, storeLabel } from '@base-kv/landscape'
 import { commitReshapes, type LoggedReshapes } from './change/logged-reshapes.ts'
 import { takesBack } from './change/recovery-plan.ts'
 import { alignSplit, encodeSplit } from './change/split.ts'

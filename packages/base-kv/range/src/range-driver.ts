@@ -3,15 +3,7 @@
  * No call waits for the disk, the network or another range; slow work completes by scheduling another cycle.
  */
 import type { LogIndex, StoreId, Term } from '@base-kv/base'
-import {
-  type Config,
-  type Entry,
-  EntryType,
-  type Member,
-  type Message,
-  MessageType,
-  sameMember,
-} from '@base-kv/raft'
+import { type Config, type Entry, EntryType, type Member, type Message, MessageType, sameMember } from '@base-kv/raft'
 import type { ReplicaCheck } from './check/replica-check.ts'
 import { Heartbeats } from './cycle/heartbeats.ts'
 import type { Writes } from './cycle/ready-cycle.ts'

@@ -1,13 +1,5 @@
 /** The Recreate call: validates the request, and has every other store confirm that it holds none of the keys. */
-import {
-  type Boundary,
-  compareKeys,
-  KvError,
-  limits,
-  parseRangeId,
-  type StoreId,
-  toKvError,
-} from '@base-kv/base'
+import { type Boundary, compareKeys, KvError, limits, parseRangeId, type StoreId, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { CallContext } from '@base-kv/rpc'
 import { spansFromWire, type Vacancy } from '@base-kv/store'

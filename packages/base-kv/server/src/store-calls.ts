@@ -1,13 +1,5 @@
 /** Shared by the handlers of basekv.v1.BaseKVStore: argument parsing, forwarding and replies. */
-import {
-  KvError,
-  parseRangeId,
-  parseStoreId,
-  type RangeId,
-  shortRangeId,
-  type StoreId,
-  toKvError,
-} from '@base-kv/base'
+import { KvError, parseRangeId, parseStoreId, type RangeId, shortRangeId, type StoreId, toKvError } from '@base-kv/base'
 import { storeLabel } from '@base-kv/landscape'
 import { v1 } from '@base-kv/protocol'
 import type { Range } from '@base-kv/range'

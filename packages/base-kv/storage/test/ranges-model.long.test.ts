@@ -4,15 +4,7 @@
  * overlap, and no acknowledged write may be missing.
  */
 import { expect, test } from '@jest/globals'
-import {
-  compareStarts,
-  contains,
-  logIndex,
-  rangeId,
-  replicaId,
-  type Boundary,
-  type RangeId,
-} from '@base-kv/base'
+import { compareStarts, contains, logIndex, rangeId, replicaId, type Boundary, type RangeId } from '@base-kv/base'
 import { MemoryDisk, openMemoryStorage, type RangeView, type Storage } from '../src/index.ts'
 import {
   all,

@@ -1,14 +1,6 @@
 /** Ranges of many segments are moved into one slot while they are read and written. */
 import { describe, expect, test } from '@jest/globals'
-import {
-  KvError,
-  type LogFields,
-  logIndex,
-  rangeId,
-  replicaId,
-  type RangeId,
-  type Timers,
-} from '@base-kv/base'
+import { KvError, type LogFields, logIndex, rangeId, replicaId, type RangeId, type Timers } from '@base-kv/base'
 import { until } from '@base-kv/test-kit'
 import type { BufferedDataStore } from '../src/data/data-store.ts'
 import {

@@ -2,33 +2,12 @@
  * The replicas of one service on one node. The store routes peers' messages to them and schedules their Ready cycles so
  * that they share log syncs. Its parts (store-parts.ts) share a `StoreContext`; replicas call them through `RangeHost`.
  */
-import {
-  assert,
-  KvError,
-  rangeId,
-  type RangeId,
-  sameBytes,
-  shortRangeId,
-  sleep,
-  type StoreId,
-} from '@base-kv/base'
+import { assert, KvError, rangeId, type RangeId, sameBytes, shortRangeId, sleep, type StoreId } from '@base-kv/base'
 import { HybridClock, hlcToBigint } from '@base-kv/hlc'
-import type {
-  Leaving,
-  RangeDescriptor,
-  RangeVersion,
-  ReplicaDescriptor,
-  StoreDescriptor,
-} from '@base-kv/landscape'
+import type { Leaving, RangeDescriptor, RangeVersion, ReplicaDescriptor, StoreDescriptor } from '@base-kv/landscape'
 import type { v1 } from '@base-kv/protocol'
 import { initialConfig, MessageType } from '@base-kv/raft'
-import {
-  crashOnBug,
-  dataStalledSinceMs,
-  diskStalledMs,
-  type Range,
-  type ReplicaCounters,
-} from '@base-kv/range'
+import { crashOnBug, dataStalledSinceMs, diskStalledMs, type Range, type ReplicaCounters } from '@base-kv/range'
 import { chooseRanges, type RangeChoice } from './describe/choose-ranges.ts'
 import { describeCorrupt } from './replicas/corrupt-replica.ts'
 import { mergeTarget } from './change/merge-request.ts'

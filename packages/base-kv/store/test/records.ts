@@ -3,14 +3,7 @@
  * It uses the whole coprocessor contract and records the calls that it receives.
  */
 import { type Boundary, contains, KvError } from '@base-kv/base'
-import type {
-  Committed,
-  Coprocessor,
-  RangeReader,
-  RangeWriter,
-  ResetOccasion,
-  ResetRange,
-} from '@base-kv/range'
+import type { Committed, Coprocessor, RangeReader, RangeWriter, ResetOccasion, ResetRange } from '@base-kv/range'
 
 export const SET = 1
 export const SET_REFUSED = 2

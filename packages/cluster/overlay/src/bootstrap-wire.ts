@@ -1,6 +1,6 @@
 /** Converts bootstrap requests and responses to and from protobuf. Malformed input decodes to undefined. */
 import { hostId, type HostId, parseRangeId, parseStoreId, type RangeId } from '@base-kv/base'
-import type { BootstrapResponse, Ballot, FirstRange, BootstrapRequest } from '@base-kv/founding'
+import type { BootstrapResponse, Ballot, FirstRange, BootstrapRequest } from '@base-kv/bootstrap'
 import { v1 } from '@base-kv/protocol'
 
 const VOTERS_MAX = 64

@@ -1,5 +1,5 @@
 /**
- * Drives bootstrap (cluster/founding) for all services of this node. It exchanges requests over gRPC, persists the
+ * Drives bootstrap (cluster/bootstrap) for all services of this node. It exchanges requests over gRPC, persists the
  * acceptor state, and has the local store create its replica once a first range is decided.
  */
 import {
@@ -19,7 +19,7 @@ import {
   Bootstrapper,
   emptyAcceptorState,
   type AcceptorState,
-} from '@base-kv/founding'
+} from '@base-kv/bootstrap'
 import { decodeResponse, decodeRequest, encodeResponse, encodeRequest } from './bootstrap-wire.ts'
 import type { DurableFile } from './durable-file.ts'
 

@@ -9,14 +9,7 @@
 import type { HostId, Random } from '@base-kv/base'
 import { type Change, defaultReplicatorOptions, Replicator } from '@base-kv/crdt'
 import type { HybridClock } from '@base-kv/hlc'
-import {
-  type Member,
-  type MemberEvent,
-  Swim,
-  type SwimOptions,
-  type SwimOutput,
-  USER_BYTES_MAX,
-} from '@base-kv/swim'
+import { type Member, type MemberEvent, Swim, type SwimOptions, type SwimOutput, USER_BYTES_MAX } from '@base-kv/swim'
 
 const DEAD_KEPT_MS = 60_000
 

@@ -5,13 +5,7 @@ import { until } from '@base-kv/test-kit'
 import { once } from 'node:events'
 import * as http2 from 'node:http2'
 import { gzipSync } from 'node:zlib'
-import {
-  type BidiStream,
-  openChannel,
-  type RpcServerLimits,
-  startRpcServer,
-  type UnaryHandler,
-} from '../src/index.ts'
+import { type BidiStream, openChannel, type RpcServerLimits, startRpcServer, type UnaryHandler } from '../src/index.ts'
 import { failure, log } from './support.ts'
 
 const MIB = 1024 * 1024

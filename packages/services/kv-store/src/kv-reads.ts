@@ -1,13 +1,5 @@
 /** Get and scan at one range. */
-import {
-  type Boundary,
-  compareEnds,
-  compareStarts,
-  contains,
-  intersect,
-  lastKeyBefore,
-  limits,
-} from '@base-kv/base'
+import { type Boundary, compareEnds, compareStarts, contains, intersect, lastKeyBefore, limits } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { type RangeReader, whenLoaded } from '@base-kv/range'
 import type { Pair } from '@base-kv/storage'

@@ -16,7 +16,7 @@ export const anyDebugPort = { NODE_OPTIONS: '--inspect-port=0' } as const
 const OPENS_WITHIN_MS = 10_000
 
 /** The MQTT engine already depends on koffi. */
-const TRIM = `process.getBuiltinModule('module').createRequire(${JSON.stringify(join(CLONE, 'packages/services/mqtt-engine/package.json'))})('koffi')
+const TRIM = `process.getBuiltinModule('module').createRequire(${JSON.stringify(join(CLONE, 'packages/mqtt/mqtt-engine/package.json'))})('koffi')
   .load('libc.so.6').func('int malloc_trim(size_t)')(0)`
 const CLOSE = `setTimeout(() => process.getBuiltinModule('inspector').close(), 50); 0`
 

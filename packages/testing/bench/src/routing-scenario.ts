@@ -1,6 +1,6 @@
 /** How evenly the nodes share the work of matching MQTT topics against subscriptions. */
 import { assert } from '@base-kv/base'
-import { Routes } from '@base-kv/broker-state'
+import { Routes } from '@base-kv/state-client'
 import { openClient } from '@base-kv/client/internal'
 import { uniform } from './load/data-set.ts'
 import type { OurSystem } from './our-cluster.ts'

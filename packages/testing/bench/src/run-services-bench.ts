@@ -1,6 +1,6 @@
 /** The suite `services`: the MQTT services on three nodes, with many entries. */
 import { assert } from '@base-kv/base'
-import { type BrokerState, openBrokerState } from '@base-kv/broker-state'
+import { type BrokerState, openBrokerState } from '@base-kv/state-client'
 import { anyDebugPort, keptBytes } from './kept-memory.ts'
 import type { Machine } from './machine.ts'
 import type { BenchOptions } from './options.ts'

@@ -1,6 +1,6 @@
 /** Measures the MQTT services through the brokers' library: searches among many entries, and queue throughput. */
 import { assert } from '@base-kv/base'
-import type { BrokerState } from '@base-kv/broker-state'
+import type { BrokerState } from '@base-kv/state-client'
 import { v1 } from '@base-kv/protocol'
 import { fewOf, filterOf, packetOf, routeOf, scattered, type Shape, topicOf } from './services-entries.ts'
 import { median, percentile } from './statistics.ts'

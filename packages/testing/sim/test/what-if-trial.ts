@@ -2,7 +2,7 @@
 import { builtInFactories } from '@base-kv/balancers'
 import type { Random } from '@base-kv/base'
 import { type Configured, configure, FactoryRegistry, type Override, settingsOf } from '@base-kv/runtime/internal'
-import { project, type Projection, type Scenario } from '@base-kv/steering'
+import { project, type Projection, type Scenario } from '@base-kv/control'
 import { ModelNodes, seededRandom, VirtualTime } from '@base-kv/test-kit'
 import { LoadedCluster } from '../src/balance/loaded-cluster.ts'
 import type { Stream } from '../src/balance/workloads.ts'

@@ -2,16 +2,7 @@
  * A model of a cluster as balancers see it, in which commands execute immediately. It is healthy by default: stores have space
  * and no member lags. Stores and ranges are numbers, and their IDs sort in the same order.
  */
-import {
-  hostId,
-  logIndex,
-  type RangeId,
-  rangeId,
-  type StoreId,
-  storeId,
-  term,
-  wholeKeySpace,
-} from '@base-kv/base'
+import { hostId, logIndex, type RangeId, rangeId, type StoreId, storeId, term, wholeKeySpace } from '@base-kv/base'
 import {
   type ChangeReplicas,
   type Command,

@@ -4,13 +4,7 @@
  * real store.
  */
 import type { Random, StoreId, Timers } from '@base-kv/base'
-import {
-  type Command,
-  type Landscape,
-  landscapeOf,
-  type MergeRanges,
-  type StoreDescriptor,
-} from '@base-kv/landscape'
+import { type Command, type Landscape, landscapeOf, type MergeRanges, type StoreDescriptor } from '@base-kv/landscape'
 import {
   type CommandResult,
   type Configured,

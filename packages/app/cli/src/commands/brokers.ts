@@ -9,7 +9,7 @@ import {
   openBrokerState,
   routesOfSession,
   subscribedFilter,
-} from '@base-kv/broker-state'
+} from '@base-kv/state-client'
 import { v1 } from '@base-kv/protocol'
 import { showText } from '@base-kv/client/internal'
 import { type ClientFlags, clientOptions } from '../client-options.ts'

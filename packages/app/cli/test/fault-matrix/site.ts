@@ -2,7 +2,7 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { openBrokerState } from '@base-kv/broker-state'
+import { openBrokerState } from '@base-kv/state-client'
 import { type ClusterNode, currentSimulation, NodeCluster, type Settings, sleep } from '@base-kv/sim/nodes'
 import { until } from '@base-kv/test-kit'
 import * as cli from '../simulated-cli.ts'

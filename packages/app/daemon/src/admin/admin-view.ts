@@ -14,7 +14,7 @@ import { FIRST_LEVEL, highestLevel, impairmentLimits } from '@base-kv/landscape'
 import { usualSyncMs } from '@base-kv/range'
 import type { RpcChannel, TlsOptions, WriteId } from '@base-kv/rpc'
 import type { NodePeers } from '@base-kv/server'
-import type { BalancerControl } from '@base-kv/steering'
+import type { BalancerControl } from '@base-kv/control'
 import type { ClusterLevel } from '../cluster-level.ts'
 import { ClusterCursorBases } from '../cursor-bases.ts'
 import type { ReceivedCalls } from '../balancing/received-calls.ts'
@@ -141,7 +141,7 @@ export class AdminView implements AdminNode {
     await this.#serving.level.upgrade(level)
   }
 
-  steering(): BalancerControl {
+  balancerControl(): BalancerControl {
     return this.#serving.balancing.control
   }
 

@@ -1,10 +1,10 @@
 /** Finds MQTT clients for an operator. A client's stored session, clean or not, names the broker to ask. */
 import { type Clock, KvError, prefixEnd, type Timers } from '@base-kv/base'
-import { type Inboxes, isCleanSession, queueMaxOf, subscribedFilter } from '@base-kv/broker-state'
+import { type Inboxes, isCleanSession, queueMaxOf, subscribedFilter } from '@base-kv/state-client'
 import type { ListedMqttClient, MqttClient, MqttClientPage } from '@base-kv/http'
-import type { BrokerMonitor, LiveHub } from '@base-kv/live'
+import type { BrokerMonitor, LiveHub } from '@base-kv/pubsub'
 import type { v1 } from '@base-kv/protocol'
-import { startPage } from '@base-kv/serving'
+import { startPage } from '@base-kv/service-common'
 import { checkName, checkTenant, entityKey, nameText } from '@base-kv/topics'
 
 const PROTOCOLS: Readonly<Record<number, string>> = { 3: '3.1', 4: '3.1.1', 5: '5' }

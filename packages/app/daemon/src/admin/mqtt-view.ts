@@ -1,8 +1,8 @@
 /** Implements the admin API's view of the MQTT brokers and their tenants. */
 import type { Clock } from '@base-kv/base'
 import type { MqttClient, MqttClientPage, MqttOverview } from '@base-kv/http'
-import type { BrokerMonitor, KnownBroker } from '@base-kv/live'
-import type { TenantCounts } from '@base-kv/serving'
+import type { BrokerMonitor, KnownBroker } from '@base-kv/pubsub'
+import type { TenantCounts } from '@base-kv/service-common'
 import type { MqttClients } from './mqtt-clients.ts'
 
 const TENANTS_MAX = 8

@@ -6,14 +6,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { availableParallelism, hostname, networkInterfaces, totalmem } from 'node:os'
 import { join } from 'node:path'
 import { formatSize } from '@base-kv/base'
-import {
-  checkValue,
-  configError,
-  isUnspecified,
-  schema,
-  type Settings,
-  type SettingSpec,
-} from '@base-kv/config'
+import { checkValue, configError, isUnspecified, schema, type Settings, type SettingSpec } from '@base-kv/config'
 import { parseAddress } from '@base-kv/rpc'
 import { cpuLimitCores } from '../cpu/cpu-limit.ts'
 import { OWNER_FILE } from '../data-dir-owner.ts'

@@ -12,11 +12,11 @@ import {
   surveyServices,
 } from '@base-kv/health'
 import { highestLevel, supportedLevelOf } from '@base-kv/landscape'
-import type { BrokerMonitor } from '@base-kv/live'
+import type { BrokerMonitor } from '@base-kv/pubsub'
 import type { DescribedStore, LandscapeStore, Overlay } from '@base-kv/overlay'
 import { movesOfAspect } from '@base-kv/runtime/internal'
 import type { NodePeers } from '@base-kv/server'
-import type { BalancerControl, BalancerState } from '@base-kv/steering'
+import type { BalancerControl, BalancerState } from '@base-kv/control'
 import type { NodeConfig } from '../config/index.ts'
 import type { Roster } from './roster.ts'
 

@@ -1,6 +1,6 @@
 /** The MQTT brokers that this node lists, as metrics. */
 import type { MetricFamily } from '@base-kv/http'
-import type { KnownBroker } from '@base-kv/live'
+import type { KnownBroker } from '@base-kv/pubsub'
 import { reading } from './builders.ts'
 
 const STATES = ['up', 'down', 'stopped'] as const

@@ -2,7 +2,7 @@
 import { realClock, realTimers } from '@base-kv/config'
 import { KV_STORE } from '@base-kv/kv-store'
 import type { RpcServer } from '@base-kv/rpc'
-import { Sweeper } from '@base-kv/serving'
+import { Sweeper } from '@base-kv/service-common'
 import type { Serving } from '../admin/admin-view.ts'
 import { Balancing } from '../balancing/balancing.ts'
 import { serviceOf } from '../hosted-services.ts'

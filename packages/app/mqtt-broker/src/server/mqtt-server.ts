@@ -1,6 +1,6 @@
 /** Serves MQTT 3.1, 3.1.1 and 5 on streams, as a host of the MQTT engine. It knows nothing of listeners and settings files. */
 import type { Duplex } from 'node:stream'
-import type { BrokerState } from '@base-kv/broker-state'
+import type { BrokerState } from '@base-kv/state-client'
 import {
   type Client,
   type Emitter,

@@ -2,13 +2,7 @@
  * Encodes packets for one client, within its limits. PUBLISH is encoded here, because mqtt-packet cannot keep the order
  * of user properties.
  */
-import {
-  type LinkPacket,
-  type ReadProperties,
-  Reason,
-  reasonOf,
-  SHARED_PAYLOAD_BYTES,
-} from '@base-kv/mqtt-engine'
+import { type LinkPacket, type ReadProperties, Reason, reasonOf, SHARED_PAYLOAD_BYTES } from '@base-kv/mqtt-engine'
 import * as mqtt from 'mqtt-packet'
 
 export const MQTT_5 = 5

@@ -1,4 +1,4 @@
-import { isMembersTopic } from '@base-kv/broker-state'
+import { isMembersTopic } from '@base-kv/state-client'
 
 /** A Mosquitto bridge reports its state here. No topic of the brokers has so many levels. */
 export const isBridgeState = (topic: string): boolean => /^\$SYS\/broker\/connection\/.+\/state$/.test(topic)

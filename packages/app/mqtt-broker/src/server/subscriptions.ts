@@ -2,7 +2,7 @@
  * One client's SUBSCRIBE and UNSUBSCRIBE. A new subscription listens for live messages first, then joins its group if it
  * is shared, and is stored last. A publisher that finds it can therefore always reach it.
  */
-import { isMembersTopic, type Membership, membershipOf, subscribedFilter } from '@base-kv/broker-state'
+import { isMembersTopic, type Membership, membershipOf, subscribedFilter } from '@base-kv/state-client'
 import {
   type Connection,
   DRAIN_MS,

@@ -4,14 +4,7 @@
  *
  * The deadline of an operation applies in each `OperationState`.
  */
-import {
-  formatSize,
-  isRetryableIfIdempotent,
-  KvError,
-  limits,
-  type Random,
-  withResolvers,
-} from '@base-kv/base'
+import { formatSize, isRetryableIfIdempotent, KvError, limits, type Random, withResolvers } from '@base-kv/base'
 import type { Route } from '@base-kv/landscape'
 import { v1 } from '@base-kv/protocol'
 import { cancelled, cancelledWrite, onAbort } from '../abort.ts'

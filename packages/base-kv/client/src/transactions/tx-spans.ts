@@ -1,13 +1,5 @@
 /** Arithmetic on the spans that an attempt of `transact` has read. */
-import {
-  type Boundary,
-  compareEnds,
-  compareKeys,
-  keyAfter,
-  prefixEnd,
-  sameBytes,
-  showBytesShort,
-} from '@base-kv/base'
+import { type Boundary, compareEnds, compareKeys, keyAfter, prefixEnd, sameBytes, showBytesShort } from '@base-kv/base'
 import type { KeySpan } from '../keys/scan.ts'
 
 /** A span that is not empty. Like a node, it takes the smallest valid key for an open start. */

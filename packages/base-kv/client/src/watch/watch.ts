@@ -1,12 +1,5 @@
 /** A watch: one server stream at a time, resumed from the last cursor whenever it breaks. */
-import {
-  isRetryableIfIdempotent,
-  keyAfter,
-  KvError,
-  needsUpgrade,
-  type Timers,
-  toKvError,
-} from '@base-kv/base'
+import { isRetryableIfIdempotent, keyAfter, KvError, needsUpgrade, type Timers, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { abortable, cancelled, delay, onAbort } from '../abort.ts'
 import { BoundaryNodes, NoBoundaries } from './boundary-nodes.ts'

@@ -2,16 +2,7 @@
  * Hosts the coprocessor of one replica: supplies its readers and writer, runs its commit hooks, holds the fact that it
  * publishes, and measures its load.
  */
-import {
-  assert,
-  type Boundary,
-  type Clock,
-  contains,
-  KvError,
-  limits,
-  type Random,
-  sameBytes,
-} from '@base-kv/base'
+import { assert, type Boundary, type Clock, contains, KvError, limits, type Random, sameBytes } from '@base-kv/base'
 import { featureLevels, noLoad, type SplitHint, type SplitHintType } from '@base-kv/landscape'
 import { type Key, keyBytes, type Pair, type RangeData } from '@base-kv/storage'
 import type {

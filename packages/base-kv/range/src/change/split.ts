@@ -27,14 +27,7 @@ import {
   term,
 } from '@base-kv/base'
 import { type RangeVersion, sameVersion } from '@base-kv/landscape'
-import {
-  type Config,
-  type Entry,
-  EntryType,
-  type HardState,
-  type Member,
-  type SnapshotMeta,
-} from '@base-kv/raft'
+import { type Config, type Entry, EntryType, type HardState, type Member, type SnapshotMeta } from '@base-kv/raft'
 import { firstKind, RangeCommand } from '../log/command-batch.ts'
 import type { Coprocessor } from '../apply/coprocessor.ts'
 import type { ReplicatedState } from '../range-state.ts'

@@ -15,14 +15,7 @@
  * majority remains.
  */
 import { createHash } from 'node:crypto'
-import {
-  KvError,
-  type LogIndex,
-  type RangeId,
-  rangeReadTimeMaxMs,
-  type StoreId,
-  type Term,
-} from '@base-kv/base'
+import { KvError, type LogIndex, type RangeId, rangeReadTimeMaxMs, type StoreId, type Term } from '@base-kv/base'
 import { type Config, configMembers, type Entry, hasMember } from '@base-kv/raft'
 import type { RangeView } from '@base-kv/storage'
 import { onlyBody, RangeCommand } from '../log/command-batch.ts'

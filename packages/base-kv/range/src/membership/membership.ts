@@ -1,14 +1,7 @@
 /** Runs membership changes on the leader, one at a time: requested ones, and the replacement of lost replicas. */
 import { KvError, type StoreId } from '@base-kv/base'
 import { storeLabel } from '@base-kv/landscape'
-import {
-  type Config,
-  configMembers,
-  configVoters,
-  emptyConfig,
-  type Member,
-  type RaftStatus,
-} from '@base-kv/raft'
+import { type Config, configMembers, configVoters, emptyConfig, type Member, type RaftStatus } from '@base-kv/raft'
 import { RangeCommand } from '../log/command-batch.ts'
 import type { Done } from '../write/proposals.ts'
 import * as refuse from '../refusals.ts'

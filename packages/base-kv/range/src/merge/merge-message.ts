@@ -4,14 +4,7 @@
  *
  * version u8 = 1, kind u8, durable u8, sender's range ID (16), task u64, ver.high u32, ver.low u32, index u64, term u64
  */
-import {
-  logIndex,
-  type RangeId,
-  rangeIdFromBytes,
-  rangeIdToBytes,
-  type LogIndex,
-  type Term,
-} from '@base-kv/base'
+import { logIndex, type RangeId, rangeIdFromBytes, rangeIdToBytes, type LogIndex, type Term } from '@base-kv/base'
 import type { RangeVersion } from '@base-kv/landscape'
 import type { Place } from './merge-task.ts'
 import { readWide, writeWide } from '../format/uint53.ts'

@@ -1,14 +1,7 @@
 /** The store's part in a recovery (range/src/change/recovery-plan.ts): reopens the replica under a new ID. */
 import { KvError, type RangeId, shortRangeId } from '@base-kv/base'
 import { featureLevels, type ReplicaDescriptor } from '@base-kv/landscape'
-import {
-  mergedAway,
-  type Neighbour,
-  ownSpans,
-  planRecovery,
-  type Range,
-  revisionFloorAt,
-} from '@base-kv/range'
+import { mergedAway, type Neighbour, ownSpans, planRecovery, type Range, revisionFloorAt } from '@base-kv/range'
 import type { StoreContext } from '../store-context.ts'
 import type { StoreParts } from '../store-parts.ts'
 

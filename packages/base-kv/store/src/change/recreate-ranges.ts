@@ -7,13 +7,7 @@
 import { type Boundary, KvError, logIndex, rangeId, type RangeId, shortRangeId, term } from '@base-kv/base'
 import { featureLevels } from '@base-kv/landscape'
 import { initialConfig } from '@base-kv/raft'
-import {
-  emptyRequestTable,
-  encodeState,
-  firstState,
-  REVISION_FLOOR_MAX,
-  revisionFloorAt,
-} from '@base-kv/range'
+import { emptyRequestTable, encodeState, firstState, REVISION_FLOOR_MAX, revisionFloorAt } from '@base-kv/range'
 import type { ReplicaRegistry } from '../replicas/replica-registry.ts'
 import type { StoreContext } from '../store-context.ts'
 import type { RecreationFence } from './recreation-fence.ts'

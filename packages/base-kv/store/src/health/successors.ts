@@ -6,13 +6,7 @@
  * so it also uses its own connections and the voters' replies.
  */
 import type { StoreId } from '@base-kv/base'
-import {
-  impairmentLimits,
-  leaderRank,
-  poorlyLinked,
-  type ReplicaDescriptor,
-  voterImpairment,
-} from '@base-kv/landscape'
+import { impairmentLimits, leaderRank, poorlyLinked, type ReplicaDescriptor, voterImpairment } from '@base-kv/landscape'
 import type { v1 } from '@base-kv/protocol'
 import type { Range } from '@base-kv/range'
 import type { WritePacer } from '../pacing/write-pacer.ts'

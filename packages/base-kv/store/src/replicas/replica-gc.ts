@@ -12,15 +12,7 @@
  * `Membership.confirmRemoved` in the range package explains why the leader's notice is safe. A removed replica is still kept while
  * another range may need its keys (kept-keys.ts).
  */
-import {
-  type Boundary,
-  contains,
-  type RangeId,
-  type ReplicaId,
-  replicaId,
-  sleep,
-  type StoreId,
-} from '@base-kv/base'
+import { type Boundary, contains, type RangeId, type ReplicaId, replicaId, sleep, type StoreId } from '@base-kv/base'
 import type { Member } from '@base-kv/raft'
 import type { Range } from '@base-kv/range'
 import type { FoundRange } from '@base-kv/storage'

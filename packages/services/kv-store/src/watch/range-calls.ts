@@ -1,13 +1,5 @@
 /** The requests that a node sends to ranges on behalf of its watches. */
-import {
-  type Clock,
-  isRetryableIfIdempotent,
-  KvError,
-  limits,
-  sleep,
-  type Timers,
-  toKvError,
-} from '@base-kv/base'
+import { type Clock, isRetryableIfIdempotent, KvError, limits, sleep, type Timers, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { Gateway } from '@base-kv/server'
 import { keyBytes } from '@base-kv/storage'

@@ -10,7 +10,7 @@ import {
   Bootstrapper,
   emptyAcceptorState,
   type AcceptorState,
-} from '@base-kv/founding'
+} from '@base-kv/bootstrap'
 import { type GossipMember, GossipWorld } from './gossip-world.ts'
 
 const TICK_MS = 100

@@ -66,10 +66,10 @@ export class Rig {
     const { replaceDeadAfterMs, votersPerRange = 3, learnersPerRange = 0 } = plan
     if (replaceDeadAfterMs === undefined) return
     await this.ask((admin) => {
-      const balancer = admin.steering().balancers(this.service)
+      const balancer = admin.balancerControl().balancers(this.service)
       const { className = '' } = balancer.find(({ shortName }) => shortName === 'replica-count') ?? {}
       return admin
-        .steering()
+        .balancerControl()
         .change(this.service, className, { rules: { replaceDeadAfterMs, votersPerRange, learnersPerRange } })
     })
   }

@@ -1,6 +1,6 @@
 /** What the clients of complete nodes do, and how their results are checked. */
 import { isRetryableIfIdempotent, sleep, toKvError } from '@base-kv/base'
-import { openBrokerState } from '@base-kv/broker-state'
+import { openBrokerState } from '@base-kv/state-client'
 import { DataLoad } from '@base-kv/data-load'
 import { startRegisterLoad } from '@base-kv/test-kit'
 import { must } from '../checkers/violation.ts'

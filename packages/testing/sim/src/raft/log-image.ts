@@ -1,12 +1,5 @@
 import { assert, type LogIndex, type Term } from '@base-kv/base'
-import {
-  decodeConfig,
-  EntryType,
-  type Config,
-  type Entry,
-  type LogReader,
-  type SnapshotMeta,
-} from '@base-kv/raft'
+import { decodeConfig, EntryType, type Config, type Entry, type LogReader, type SnapshotMeta } from '@base-kv/raft'
 
 /**
  * A replica's log, in the driver's memory or on disk. It is deliberately strict: an out-of-bounds read, an append that leaves

@@ -3,15 +3,7 @@
  * EngineStorage. All I/O goes through the dependencies injected here. They are disconnected when the process ends, so that it
  * can neither receive nor send.
  */
-import {
-  assert,
-  type Clock,
-  KvError,
-  type Log,
-  type LogFields,
-  type StoreId,
-  type Timers,
-} from '@base-kv/base'
+import { assert, type Clock, KvError, type Log, type LogFields, type StoreId, type Timers } from '@base-kv/base'
 import type { Gateway } from '@base-kv/server'
 import { openStorageOver, type Storage, type StorageDeps, type StorageOptions } from '@base-kv/storage'
 import type { Store } from '@base-kv/store'

@@ -6,15 +6,7 @@
  *
  * During a merge the right range is frozen: it no longer serves, and its keys are not yet in another range.
  */
-import {
-  compareEnds,
-  compareKeys,
-  compareStarts,
-  contains,
-  covers,
-  type Boundary,
-  type RangeId,
-} from '@base-kv/base'
+import { compareEnds, compareKeys, compareStarts, contains, covers, type Boundary, type RangeId } from '@base-kv/base'
 import { decodeState, type ReplicatedState } from '@base-kv/range'
 import type { RangeRecord } from '@base-kv/storage'
 import { must, Violation } from '../checkers/violation.ts'

@@ -2,7 +2,7 @@
  * Checks inbox.store against arrays, for a client whose session moves between brokers. Requests from a broker that has lost
  * the session must be rejected without effect.
  */
-import { usualIdOf } from '@base-kv/broker-state'
+import { usualIdOf } from '@base-kv/state-client'
 import { v1 } from '@base-kv/protocol'
 import { nameText } from '@base-kv/topics'
 import { describeQueued, QueueModel } from './queue-model.ts'

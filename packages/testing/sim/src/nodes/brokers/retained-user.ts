@@ -1,5 +1,5 @@
 /** Checks retain.store against a map of topics. */
-import { allPages } from '@base-kv/broker-state'
+import { allPages } from '@base-kv/state-client'
 import { levelsOf, matches, pathOf } from '@base-kv/topics'
 import {
   describeLife,

@@ -1,5 +1,5 @@
 /** Checks dist.worker against a list of routes. Receivers and group members come and go, and some changes arrive late. */
-import { allPages } from '@base-kv/broker-state'
+import { allPages } from '@base-kv/state-client'
 import { v1 } from '@base-kv/protocol'
 import { levelsOf, matches, pathOf } from '@base-kv/topics'
 import { inAnyRanges, mustBe, one, type UserKind } from './user.ts'

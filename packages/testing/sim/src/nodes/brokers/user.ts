@@ -1,6 +1,6 @@
 /** A sequential user of an MQTT service, with a model of the expected state. */
 import { type Clock, KvError, type Random, toKvError } from '@base-kv/base'
-import type { BrokerState } from '@base-kv/broker-state'
+import type { BrokerState } from '@base-kv/state-client'
 import type { PathText } from '@base-kv/topics'
 
 export interface UserDeps {

@@ -2,15 +2,7 @@
  * Loses most nodes permanently at a random moment, and recovers as the hints say. Afterwards the ranges must cover all keys
  * exactly once, no key may be older than the survivors had it, and later writes must stay.
  */
-import {
-  compareEnds,
-  compareStarts,
-  contains,
-  KvError,
-  type RangeId,
-  sleep,
-  type StoreId,
-} from '@base-kv/base'
+import { compareEnds, compareStarts, contains, KvError, type RangeId, sleep, type StoreId } from '@base-kv/base'
 import type { Client } from '@base-kv/client/internal'
 import { KvQuery } from '@base-kv/kv-store'
 import { v1 } from '@base-kv/protocol'

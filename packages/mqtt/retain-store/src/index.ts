@@ -1,0 +1,3 @@
+/** mqtt/retain-store: the last message of each topic. Start with retain-coprocessor.ts. */
+export * from './retain-coprocessor.ts'
+export * from './retain-service.ts'

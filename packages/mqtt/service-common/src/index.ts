@@ -1,0 +1,13 @@
+/** mqtt/service-common: server-side code shared by the MQTT services. */
+export * from './callers-clock.ts'
+export * from './request-defaults.ts'
+export * from './gateway-caller.ts'
+export * from './read-message.ts'
+export * from './check-cursor.ts'
+export * from './sweep-index.ts'
+export * from './served-calls.ts'
+export * from './sweep-step.ts'
+export * from './sweeper.ts'
+export * from './view-pages.ts'
+export * from './count-tenant.ts'
+export * from './page-time.ts'

@@ -1,0 +1,12 @@
+/** mqtt/topics: the key encoding of MQTT topics and filters, and wildcard matching. */
+export * from './check-topic.ts'
+export * from './entity-key.ts'
+export * from './filter-tree.ts'
+export * from './matching-filters.ts'
+export * from './in-order.ts'
+export * from './matches.ts'
+export * from './path-text.ts'
+export * from './skip-scan.ts'
+export * from './state-limits.ts'
+export * from './topic-tree.ts'
+export * from './topics-of-filter.ts'

@@ -1,3 +1,0 @@
-/** services/dist-worker: MQTT subscription routes. Start with dist-coprocessor.ts. */
-export * from './dist-coprocessor.ts'
-export * from './dist-service.ts'

@@ -1,3 +1,0 @@
-/** services/retain-store: the last message of each topic. Start with retain-coprocessor.ts. */
-export * from './retain-coprocessor.ts'
-export * from './retain-service.ts'
