@@ -177,7 +177,7 @@ export const gossipMutants: readonly GossipMutant[] = [
     bug: 'a node that promised a ballot accepts a lower one anyway',
     edits: [
       {
-        package: 'founding',
+        package: 'bootstrap',
         file: 'acceptor.ts',
         find: 'if (compareBallots(ballot, promises.promised) < 0) return promises',
         replace: '',
@@ -191,7 +191,7 @@ export const gossipMutants: readonly GossipMutant[] = [
     bug: 'a promise does not survive a restart',
     edits: [
       {
-        package: 'founding',
+        package: 'bootstrap',
         file: 'bootstrapper.ts',
         find: 'this.#promises = options.promises ?? emptyAcceptorState',
         replace: 'this.#promises = emptyAcceptorState',
@@ -205,7 +205,7 @@ export const gossipMutants: readonly GossipMutant[] = [
     bug: 'a proposer chooses its own range although another one was accepted',
     edits: [
       {
-        package: 'founding',
+        package: 'bootstrap',
         file: 'bootstrapper.ts',
         find: 'const first = latest?.first ?? {',
         replace: 'const first = {',
@@ -219,7 +219,7 @@ export const gossipMutants: readonly GossipMutant[] = [
     bug: 'a majority of the expected nodes may decide, however many nodes there are',
     edits: [
       {
-        package: 'founding',
+        package: 'bootstrap',
         file: 'quorum.ts',
         find: 'return 2 * found > answering.size + silent',
         replace: 'return 2 * found > silent * 0',

@@ -103,7 +103,7 @@ export const brokersMutants: readonly Mutant[] = [
     id: 'backlog-ignores-drop-oldest',
     bug: 'a queue that drops its oldest messages grows beyond its limit',
     among: 'inbox.store',
-    edits: [{ package: 'broker-state', file: 'backlog.ts', find: ' && !dropOldest', replace: '' }],
+    edits: [{ package: 'state-client', file: 'backlog.ts', find: ' && !dropOldest', replace: '' }],
     seed: 1,
   },
   {
