@@ -16,7 +16,7 @@ import { fleetTable } from './fleet/fleet-report.ts'
 import type { FleetResults } from './fleet/fleet-suite.ts'
 import { growthTables } from './growth-suite.ts'
 import { type MqttResults, mqttTables } from './mqtt/mqtt-suite.ts'
-import { count, latencyTable, mb, ms, percent, type Table, throughputTable, withoutTargets } from './report.ts'
+import { count, latencyTable, mb, ms, percent, splitCostTable, type Table, withoutTargets } from './report.ts'
 import type { Results } from './results.ts'
 import { type BackupResults, backupTables } from './run-backup-bench.ts'
 import { type BalanceResults, balanceTables } from './run-balance-bench.ts'
@@ -131,12 +131,9 @@ function section<T = Results>(
 
 const resultSections: Readonly<Record<string, Section>> = {
   defaults: section<DefaultsResults>('defaults', (results) => [defaultsTable(results)]),
-  throughput: section<Results>('latest', ({ points }) => [throughputTable(points)], schedule),
+  throughput: section<Results>('latest', ({ points }) => [splitCostTable(points)], schedule),
   latency: section('latest', ({ points }) => [latencyTable(points)]),
   memory: section('latest', (results) => [memoryTable(results)]),
-  'failover-headline': section<FailoverResults>('failover', (results) => [
-    failoverTable(results, false).filter(([name], at) => at === 0 || name?.endsWith(': new puts')),
-  ]),
   failover: section<FailoverResults>('failover', (results) => [failoverTable(results)]),
   distance: section<DistanceResults>('distance', (results) => [distanceTable(results)]),
   sharding: section<ShardingResults>(
@@ -149,9 +146,6 @@ const resultSections: Readonly<Record<string, Section>> = {
   'fill-one': section('growth-fill-1', fillTables),
   'fill-three': section('growth-fill-3', fillTables),
   disk: section<DiskResults>('disk', (results) => [diskRateTable(withoutBaseline(results))], diskMethod),
-  'disk-headline': section<DiskResults>('disk', (results) => [
-    diskRateTable(withoutBaseline(results)).filter(([name], at) => at === 0 || name === 'Half gets, half puts'),
-  ]),
   'disk-details': section<DiskResults>('disk', (results) => diskDetailTables(withoutBaseline(results))),
   scale: section<ScaleResults>('scale', (results) => [scaleTable(results)], schedule),
   elastic: section<ElasticResults>('elastic', (results) => [elasticTable(results)]),

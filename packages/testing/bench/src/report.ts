@@ -89,6 +89,20 @@ export function throughputTable(points: readonly PointResult[]): Table {
   ]
 }
 
+/** The rate of each layout as a share of that with the fewest ranges. */
+export function splitCostTable(points: readonly PointResult[]): Table {
+  const [fewest = 1, ...others] = new Set(points.flatMap((point) => clustersOf(point).map(({ ranges }) => ranges)))
+  const rateOf = (point: PointResult, ranges: number): number | undefined =>
+    clustersOf(point).find((one) => one.ranges === ranges)?.ours.perSecond
+  return [
+    ['Workload', ...others.map((ranges) => `Rate with ${ranges} ranges, to that with ${fewest}`)],
+    ...points.map((point) => [
+      point.name,
+      ...others.map((ranges) => roughRatio(rateOf(point, ranges), rateOf(point, fewest))),
+    ]),
+  ]
+}
+
 /** For the terminal: the documentation publishes no targets. */
 export function throughputWithTargets(points: readonly PointResult[]): Table {
   const targets = points.map(({ throughputRatio: found, target }) =>

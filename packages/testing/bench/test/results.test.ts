@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { latencyTable, throughputTable, throughputWithTargets } from '../src/report.ts'
+import { latencyTable, splitCostTable, throughputTable, throughputWithTargets } from '../src/report.ts'
 import { combine, summarizePoint, summarizeIdle } from '../src/results.ts'
 import { point } from '../src/suites.ts'
 import { measurement } from './measurement.ts'
@@ -39,6 +39,7 @@ describe('results', () => {
       ['Workload, ops/s', 'etcd', 'base-kv, 1 range', 'Ratio', 'base-kv, 32 ranges', 'Ratio'],
       ['Put, 64 in flight', '100', '150', '1.5', '120', '1.2'],
     ])
+    expect(splitCostTable(summaries)[1]).toEqual(['Put, 64 in flight', '0.80'])
     expect(latencyTable(summaries).map((row) => row[1])).toEqual(['Ranges', '1', '32'])
   })
 
