@@ -5,13 +5,13 @@ import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { BaseKvLevel } from '@base-kv/abstract-level'
 import { limits } from '@base-kv/base'
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import { root } from '../harness/cli.ts'
 import { still, TestCluster } from '../harness/cluster.ts'
 import { runOfficialSuite } from '../harness/official-suite.ts'
 
 let cluster: TestCluster
-let client: KvClient
+let client: SnapshotClient
 beforeAll(async () => {
   cluster = await TestCluster.start({ nodes: 1, env: still })
   client = cluster.kv

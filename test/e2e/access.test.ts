@@ -9,7 +9,7 @@ import { text } from 'node:stream/consumers'
 import { connect } from 'node:tls'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { hashToken } from '@base-kv/access'
-import type { Client, KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import { v1 } from '@base-kv/protocol'
 import { openChannel } from '@base-kv/rpc'
 import { until } from '@base-kv/test-kit'
@@ -26,7 +26,7 @@ const shopGrants = [{ role: 'write', store: 'kv.store', prefix: 'shop/' }]
 let cluster: TestCluster
 let token: string
 let hash: string
-let shop: KvClient
+let shop: SnapshotClient
 
 const cert = (...args: string[]) => cluster.ok(['cert', ...args, '--dir', folder.path])
 const logs = () => cluster.names.map((name) => cluster.logText(name))
@@ -225,7 +225,7 @@ test('keys over HTTP need the same grants as over gRPC', async () => {
   expect(await post('/txn', { gets: ['shop/a'], otherwise: [{ delete: { key: 'other' } }] })).toBe(403)
   expect(await post('/txn', { checks: [{ key: 'other', revision: 0 }] })).toBe(403)
   for (const path of ['/increment', '/renew']) expect(await post(path, { key: 'other' })).toBe(403)
-  await expect((shop as Client).increment('other')).rejects.toMatchObject(denied)
+  await expect(shop.increment('other')).rejects.toMatchObject(denied)
 
   const watching = request(`https://${cluster.adminAddress('n1')}/watch?prefix=shop/`, {
     ca: read('ca.crt'),

@@ -77,9 +77,9 @@ test('the example of the guide runs as an ES module, and a CommonJS program read
 })
 
 test.each(RESOLUTIONS)('TypeScript finds the types with $resolution resolution', async (resolution) => {
-  const source = `import { type Client, openClient } from 'base-kv-client'
+  const source = `import { type SnapshotClient, openClient } from 'base-kv-client'
     import { decodeJson } from 'base-kv/client'
-    const client: Client = openClient({ endpoints: [] })
+    const client: SnapshotClient = openClient({ endpoints: [] })
     export const text: Promise<string | undefined> = client.getText('k')
     // @ts-expect-error
     export const wrong: string = decodeJson<number>(new Uint8Array())`

@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import type { Client, Transaction, TxnCheck } from '@base-kv/client/internal'
+import type { SnapshotClient, AnyTransaction, TxnCheck } from '@base-kv/client/internal'
 import { KvCommand, KvQuery } from '@base-kv/kv-store'
 import { v1 } from '@base-kv/protocol'
 import { openChannel, type RpcChannel } from '@base-kv/rpc'
@@ -24,7 +24,7 @@ const inProcess = { inProcess: true }
 const badRequest = { code: 'BadRequest', applied: 'no' }
 
 let cluster: TestCluster
-let client: Client
+let client: SnapshotClient
 let channel: RpcChannel
 beforeAll(async () => {
   cluster = await TestCluster.start({ nodes: 2, env: still })
@@ -146,7 +146,7 @@ describe('library', () => {
         writes: [{ put: { key: 'bad', value: '', ttlMs } }],
       })),
     ]
-    for (const txn of refused) await expect(client.txn(txn as Transaction)).rejects.toMatchObject(badRequest)
+    for (const txn of refused) await expect(client.txn(txn as AnyTransaction)).rejects.toMatchObject(badRequest)
     expect(await client.count({ prefix: 'bad' })).toBe(0)
 
     const cursor = await firstCursor('watch/')

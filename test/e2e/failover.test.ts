@@ -1,6 +1,6 @@
 /** Real processes are killed and stopped under load. packages/app/daemon/test/failover.test.ts has the other cases. */
 import { expect, test } from '@jest/globals'
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import { until } from '@base-kv/test-kit'
 import { noAutoSplit, runs, still, TestCluster } from '../harness/cluster.ts'
 import { startWriters } from '../harness/writers.ts'
@@ -14,7 +14,7 @@ async function kill(cluster: TestCluster, ...names: string[]) {
 }
 
 /** Counts up by compare-and-set, which fails if the previous step was lost or a retry is applied again. */
-async function count(client: KvClient, from: number, to: number) {
+async function count(client: SnapshotClient, from: number, to: number) {
   for (let at = from; at < to; at++) {
     const result = await client.compareAndSet('counter', { expect: at === 0 ? null : `${at - 1}`, value: `${at}` })
     expect({ at, ...result }).toEqual({ at, succeeded: true })

@@ -154,9 +154,9 @@ test("require() gives the same exports as import, and the same classes unless th
 
 test.each(RESOLUTIONS)('TypeScript finds the types with $resolution resolution', async (resolution) => {
   const source = `import { openClient } from 'base-kv'
-    import { type Client, decodeJson } from 'base-kv/client'
+    import { type SnapshotClient, decodeJson } from 'base-kv/client'
     import type { BalancerPlugin } from 'base-kv/balancer'
-    export const client: Client = openClient({ endpoints: [] })
+    export const client: SnapshotClient = openClient({ endpoints: [] })
     export const plugin: BalancerPlugin = { balancers: {} }
     // @ts-expect-error
     export const wrong: string = decodeJson<number>(new Uint8Array())`

@@ -1,7 +1,7 @@
 /** What clients, probes and metrics show on a node that has lost its quorum, and that the cluster recovers. */
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals'
 import { limits, toKvError } from '@base-kv/base'
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import { until } from '@base-kv/test-kit'
 import { still, TestCluster } from '../harness/cluster.ts'
 import { metricExceeds, metricTotal } from '../harness/metrics.ts'
@@ -19,14 +19,14 @@ afterAll(() => cluster?.close())
 const allBut = (...names: string[]) => cluster.names.filter((name) => !names.includes(name))
 
 /** Clients that are already connected: building a flood can block this process for longer than the connect timeout. */
-async function connectedClients(name: string): Promise<KvClient[]> {
+async function connectedClients(name: string): Promise<SnapshotClient[]> {
   const clients = [1, 2, 3].map(() => cluster.client({ endpoints: [cluster.rpcAddress(name)], timeoutMs: 3_000 }))
   for (const client of clients) await until('a client has connected', () => client.get('key').then(() => true))
   return clients
 }
 
 /** Sends more writes than the node can queue. @returns the distinct outcomes: `ok` or an error code */
-async function flood(clients: readonly KvClient[]): Promise<string[]> {
+async function flood(clients: readonly SnapshotClient[]): Promise<string[]> {
   const outcomes = clients.flatMap((client, number) =>
     Array.from({ length: limits.pendingCommandsMax / 2 }, (_, i) =>
       client.put(`queue/${number}/${i}`, 'v').then(

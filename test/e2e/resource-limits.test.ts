@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import { v1 } from '@base-kv/protocol'
 import { openChannel, type RpcChannel } from '@base-kv/rpc'
 import { until } from '@base-kv/test-kit'
@@ -13,7 +13,7 @@ const PIPELINE = '/basekv.v1.KV/Pipeline'
 let cluster: TestCluster
 let port: number
 let node: RunningCli
-let client: KvClient
+let client: SnapshotClient
 let channel: RpcChannel
 
 beforeAll(async () => {

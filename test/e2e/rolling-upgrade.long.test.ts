@@ -1,7 +1,7 @@
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from '@jest/globals'
-import type { Client, KvClient } from '@base-kv/client'
+import type { SnapshotClient } from '@base-kv/client'
 import { LATEST_LEVEL } from '@base-kv/landscape'
 import { until } from '@base-kv/test-kit'
 import { fixtureCluster } from '../fixtures/archive.ts'
@@ -310,7 +310,7 @@ async function checkMixedLockers(nodes: TestCluster, release: string): Promise<v
   await client.put('mixed/count', '0')
   using watch = client.watch({ key: 'mixed/count' })
   await watch.ready
-  const count = async (locker: KvClient): Promise<void> => {
+  const count = async (locker: SnapshotClient): Promise<void> => {
     for (let round = 0; round < 3; round++) {
       await using _lock = await locker.lock('mixed/lock')
       await locker.put('mixed/count', String(Number(Buffer.from((await locker.get('mixed/count'))!)) + 1))
@@ -347,7 +347,7 @@ async function checkLevel4IsRefused({ kv: client }: TestCluster): Promise<void> 
 }
 
 /** Increments and span checks work across ranges, and a renewal changes a TTL. Adds 2 to the key `a/level-4/total`. */
-async function checkLevel4Works(client: Client, name: string): Promise<void> {
+async function checkLevel4Works(client: SnapshotClient, name: string): Promise<void> {
   const prefix = `z/level-4/${name}/`
   // Both transactions insert a key into the span that they count, so one of them has to see the other's key.
   const insert = (key: string) =>

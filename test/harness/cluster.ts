@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ADMIN_PORT_OFFSET } from '@base-kv/base'
-import { type Client, type ClientOptions, openClient } from '@base-kv/client/internal'
+import { type SnapshotClient, type ClientOptions, openClient } from '@base-kv/client/internal'
 import { type ClusterHealth, clusterView } from '@base-kv/health'
 import { freeBasePort, until } from '@base-kv/test-kit'
 import { readCluster } from '../../packages/app/cli/src/cluster/cluster-folder.ts'
@@ -67,8 +67,8 @@ export class TestCluster implements AsyncDisposable {
   readonly endpoints: readonly string[]
   readonly #options: ChildClusterOptions
   readonly #children = new Map<string, { cli: RunningCli; identity: ProcessIdentity }>()
-  readonly #clients: Client[] = []
-  #kv: Client | undefined
+  readonly #clients: SnapshotClient[] = []
+  #kv: SnapshotClient | undefined
 
   private constructor(basePort: number, count: number, options: ChildClusterOptions) {
     this.basePort = basePort
@@ -233,14 +233,14 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /** Opens a client, which closes with the cluster. */
-  client(options: Partial<ClientOptions> = {}): Client {
+  client(options: Partial<ClientOptions> = {}): SnapshotClient {
     const client = this.#open(options)
     this.#clients.push(client)
     return client
   }
 
   /** A shared client whose calls outlast a failover or a restart. */
-  get kv(): Client {
+  get kv(): SnapshotClient {
     return (this.#kv ??= this.client({ timeoutMs: CALL_TIMEOUT_MS, unreachablePatienceMs: CALL_TIMEOUT_MS }))
   }
 
@@ -338,7 +338,7 @@ export class TestCluster implements AsyncDisposable {
     return this.close()
   }
 
-  #open(options: Partial<ClientOptions>): Client {
+  #open(options: Partial<ClientOptions>): SnapshotClient {
     const token = this.#options.env?.BASE_KV_TOKEN
     return openClient({ endpoints: this.endpoints, timeoutMs: 10_000, ...(token ? { token } : {}), ...options })
   }

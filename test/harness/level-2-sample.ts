@@ -1,5 +1,5 @@
 /** Data that needs feature level 2, and the record of it that the fixtures from format 2 on carry. */
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import { until } from '@base-kv/test-kit'
 import type { TestCluster } from './cluster.ts'
 
@@ -45,7 +45,7 @@ export interface Expected {
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString()
 
 /** Writes TTLs, a lease and watched changes. Samples with different names do not overlap. */
-export async function writeLevel2Sample(kv: KvClient, name: string): Promise<void> {
+export async function writeLevel2Sample(kv: SnapshotClient, name: string): Promise<void> {
   const writeLeased = async (): Promise<void> => {
     const key = `c/lease/${name}`
     const { revision } = await kv.txn({ writes: [{ put: { key, value: name, ttlMs: LONG_TTL_MS } }] })
@@ -82,13 +82,13 @@ export async function readContents(nodes: TestCluster, checkout?: string): Promi
 }
 
 /** Registers a feed for `WATCHED`. @returns its current cursor */
-export async function readCursor(kv: KvClient): Promise<string> {
+export async function readCursor(kv: SnapshotClient): Promise<string> {
   for await (const { cursor, caughtUp } of kv.watch(WATCHED).pages()) if (caughtUp) return cursor
   throw new Error('the watch ended')
 }
 
 /** The changes of `WATCHED` since the cursor, in order per key. */
-export async function readChanges(kv: KvClient, cursor: string): Promise<Change[]> {
+export async function readChanges(kv: SnapshotClient, cursor: string): Promise<Change[]> {
   const changes: Change[] = []
   for await (const { events, caughtUp } of kv.watch(WATCHED, { cursor }).pages()) {
     for (const { type, key, value, revision, expired } of events) {

@@ -1,7 +1,7 @@
 /** Data in all four stores, written and checked through the public gRPC API, for the compatibility tests. */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import grpc from '@grpc/grpc-js'
 import { loadSync } from '@grpc/proto-loader'
 import { root } from './cli.ts'
@@ -26,7 +26,7 @@ const pairs = (prefix: string) =>
 const isDeleted = (key: string) => key.endsWith('7')
 
 /** Samples with different names do not overlap. */
-export async function writeSample(kv: KvClient, endpoint: string, name: string): Promise<void> {
+export async function writeSample(kv: SnapshotClient, endpoint: string, name: string): Promise<void> {
   const all = PREFIXES.flatMap((prefix) => pairs(`${prefix}/${name}/`))
   await Promise.all(all.map(([key]) => kv.put(key, 'overwritten')))
   const message = { topic: `${name}/topic`, qos: 1, packet: Buffer.from(name) }
@@ -41,7 +41,7 @@ export async function writeSample(kv: KvClient, endpoint: string, name: string):
 }
 
 /** @throws AssertionError unless the stores hold exactly what `writeSample` wrote */
-export async function assertSample(kv: KvClient, endpoint: string, name: string): Promise<void> {
+export async function assertSample(kv: SnapshotClient, endpoint: string, name: string): Promise<void> {
   for (const prefix of PREFIXES.map((first) => `${first}/${name}/`)) {
     const found = []
     for await (const { key, value } of kv.scan({ prefix }))

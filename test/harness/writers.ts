@@ -1,7 +1,7 @@
 /** Continuous writers, each with its own keys, and a check of what a reader must find afterwards. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { toKvError } from '@base-kv/base'
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 
 export interface Writers {
   /** Key → the newest value that was acknowledged. */
@@ -9,13 +9,13 @@ export interface Writers {
   readonly unknownCount: number
   stop(): Promise<void>
   /** Describes each acknowledged write that a linearizable scan lacks. */
-  missing(client: KvClient): Promise<string[]>
+  missing(client: SnapshotClient): Promise<string[]>
 }
 
 const KEYS_EACH = 50
 
 /** `pauseMs` is each writer's pause after a write. */
-export function startWriters(client: KvClient, { count = 16, pauseMs = 0 } = {}): Writers {
+export function startWriters(client: SnapshotClient, { count = 16, pauseMs = 0 } = {}): Writers {
   const acknowledged = new Map<string, string>()
   // A write with unknown outcome may show up, until a later one of the same key is acknowledged.
   const possible = new Map<string, Set<string>>()

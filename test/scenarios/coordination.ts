@@ -1,5 +1,5 @@
 /** A service that coordinates its instances with TTLs, leases, a lock, an election and a thousand watches. */
-import { type CurrentClient, decodeText } from '@base-kv/client/internal'
+import { type SnapshotClient, decodeText } from '@base-kv/client/internal'
 import { until } from '@base-kv/test-kit'
 import {
   Callers,
@@ -21,7 +21,7 @@ const WATCHED_KEYS = 100
 const TTL_MS = 2_000
 
 /** A session outlives its TTL while it is renewed, and ends once it is not. */
-async function session(client: CurrentClient, key: string): Promise<void> {
+async function session(client: SnapshotClient, key: string): Promise<void> {
   const { revision } = await client.txn({ writes: [{ put: { key, value: '', ttlMs: TTL_MS } }] })
   for (let renewal = 0; renewal < 2; renewal++) {
     await sleep(0.6 * TTL_MS)
@@ -43,7 +43,7 @@ function exclusive(holdMs: number): () => Promise<void> {
 }
 
 /** @returns the number of changes that each watch has delivered so far */
-async function openWatches(clients: readonly CurrentClient[], failures: Callers): Promise<number[]> {
+async function openWatches(clients: readonly SnapshotClient[], failures: Callers): Promise<number[]> {
   const counts = times(WATCHES, () => 0)
   await Promise.all(
     counts.map(async (_, at) => {

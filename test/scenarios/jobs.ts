@@ -1,5 +1,5 @@
 /** Background jobs that use `transact` on spans. The bystander's keys sort before, between and after theirs. */
-import { type CurrentClient, decodeText, openClient, type SpanTx } from '@base-kv/client/internal'
+import { type SnapshotClient, decodeText, openClient, type SpanTx } from '@base-kv/client/internal'
 import { ClientProcess } from '../../packages/testing/sim/src/scripted/client-process.ts'
 import type { NodeCluster } from '../../packages/testing/sim/src/scripted/node-cluster.ts'
 import {
@@ -22,14 +22,14 @@ const PAGE_ROWS = 20
 
 interface Site {
   readonly cluster: NodeCluster
-  readonly client: CurrentClient
+  readonly client: SnapshotClient
   readonly jobs: Callers
 }
 
 const countUp = (key: string) => async (tx: SpanTx) =>
   tx.put(key, String(Number(decodeText(await tx.get(key)) ?? 0) + 1))
 
-const fill = (client: CurrentClient, prefix: string, count: number): Promise<void> =>
+const fill = (client: SnapshotClient, prefix: string, count: number): Promise<void> =>
   client.batch(times(count, (at) => ({ put: { key: prefix + padded(at), value: '0' } })))
 
 /** @param begin starts the jobs, and returns the final check */
@@ -80,7 +80,7 @@ async function log({ client, jobs }: Site): Promise<() => Promise<void>> {
   return () => expectKeys(client, 'log/', jobs)
 }
 
-async function expectKeys(client: CurrentClient, prefix: string, jobs: Callers): Promise<void> {
+async function expectKeys(client: SnapshotClient, prefix: string, jobs: Callers): Promise<void> {
   jobs.fail(
     `a job is missing from ${prefix}, or ran twice`,
     Math.abs((await client.count({ prefix })) - jobs.succeeded),

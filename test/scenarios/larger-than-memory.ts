@@ -3,7 +3,7 @@
  * lock that it must renew. A leader change is a failure, unless a read of the leader hangs.
  */
 import { openBrokerState } from '@base-kv/state-client'
-import { type CurrentClient, decodeText } from '@base-kv/client/internal'
+import { type SnapshotClient, decodeText } from '@base-kv/client/internal'
 import { v1 } from '@base-kv/protocol'
 import type { NodeCluster } from '../../packages/testing/sim/src/scripted/node-cluster.ts'
 import {
@@ -64,7 +64,7 @@ async function measure(cluster: NodeCluster, unit: string, step: () => Promise<n
 }
 
 /** Each key's value is its name. */
-async function startFilled(): Promise<{ readonly cluster: NodeCluster; readonly client: CurrentClient }> {
+async function startFilled(): Promise<{ readonly cluster: NodeCluster; readonly client: SnapshotClient }> {
   const cluster = await startCluster()
   const client = await connect(cluster)
   for (let from = 0; from < KEYS; from += 1_000)
@@ -76,7 +76,7 @@ async function startFilled(): Promise<{ readonly cluster: NodeCluster; readonly 
 async function onKeys(
   unit: string,
   callers: number,
-  call: (client: CurrentClient) => Promise<boolean>,
+  call: (client: SnapshotClient) => Promise<boolean>,
   readsPerSecond = Infinity,
 ): Promise<Measured> {
   const { cluster, client } = await startFilled()
@@ -93,7 +93,7 @@ const gets = (): Promise<Measured> =>
     return decodeText(await client.get(key)) === key
   })
 
-async function scanTen(client: CurrentClient, first = Math.min(randomIndex(), KEYS - 10)): Promise<boolean> {
+async function scanTen(client: SnapshotClient, first = Math.min(randomIndex(), KEYS - 10)): Promise<boolean> {
   let intact = 0
   for await (const { value } of client.scan({ start: keyOf(first), limit: 10 }))
     intact += Number(decodeText(value) === keyOf(first + intact))
@@ -126,7 +126,7 @@ async function cachedScans(): Promise<Measured> {
   return { ...figuresOf(application, bystander), rate, unit: 'scans/s', slowestMsMax: BYSTANDER_MS_MAX }
 }
 
-async function rewrite(client: CurrentClient): Promise<boolean> {
+async function rewrite(client: SnapshotClient): Promise<boolean> {
   const key = keyOf(randomIndex())
   return (await client.compareAndSet(key, { expect: key, value: key })).succeeded
 }

@@ -1,5 +1,5 @@
 /** A shop: each order is a `transact` call that updates random stock keys. The bystander uses keys between those. */
-import { type CurrentClient, decodeText, type SpanTx } from '@base-kv/client/internal'
+import { type SnapshotClient, decodeText, type SpanTx } from '@base-kv/client/internal'
 import {
   Callers,
   type Case,
@@ -36,7 +36,7 @@ async function increment(tx: SpanTx, key: string): Promise<void> {
   tx.put(key, String(Number(decodeText(await tx.get(key)) ?? 0) + 1))
 }
 
-async function sumOf(client: CurrentClient, prefix: string): Promise<number> {
+async function sumOf(client: SnapshotClient, prefix: string): Promise<number> {
   let sum = 0
   for await (const { key, value } of client.scan({ prefix }))
     if (decodeText(key).endsWith('/sold')) sum += Number(decodeText(value))

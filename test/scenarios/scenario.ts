@@ -3,7 +3,7 @@ import { Calls } from '../../packages/testing/sim/src/scripted/calls.ts'
 import type { NodeCluster, NodeClusterOptions } from '../../packages/testing/sim/src/scripted/node-cluster.ts'
 import { Simulation, sleep } from '../../packages/testing/sim/src/scripted/simulation.ts'
 import { startAtLevel } from '../../packages/testing/sim/src/planned/operator.ts'
-import { type CurrentClient, openClient } from '@base-kv/client/internal'
+import { type SnapshotClient, openClient } from '@base-kv/client/internal'
 import { LATEST_LEVEL } from '@base-kv/landscape'
 import type { Row } from './judge.ts'
 
@@ -27,7 +27,7 @@ export const startCluster = (nodes = 3, options: NodeClusterOptions = {}, level 
   startAtLevel(level, nodes, { mayDiverge: true, isSteady: true, ...options })
 
 /** A connected client with the default timeouts. */
-export async function connect(cluster: NodeCluster, deps = cluster.clientDeps): Promise<CurrentClient> {
+export async function connect(cluster: NodeCluster, deps = cluster.clientDeps): Promise<SnapshotClient> {
   const client = openClient({ endpoints: cluster.nodes.map(({ address }) => address) }, deps)
   await client.get('absent')
   return client
@@ -63,7 +63,7 @@ export class Callers extends Calls {
 }
 
 /** The most common bystander: a small put every `pauseMs`. */
-export const smallPuts = (client: CurrentClient, pauseMs = 50): Callers =>
+export const smallPuts = (client: SnapshotClient, pauseMs = 50): Callers =>
   new Callers().repeat('a small put', (count) => client.put('small', String(count)), pauseMs)
 
 /** @returns how much `count` rises per second while `work` runs */

@@ -10,13 +10,7 @@ import {
   AbstractLevel,
 } from 'abstract-level'
 import { assert, KvError, toKvError } from '@base-kv/base'
-import {
-  type BatchOp,
-  type AnyClientOptions,
-  type CurrentClient,
-  type KvClient,
-  openClient,
-} from '@base-kv/client/internal'
+import { type BatchOp, type ClientOptions, type SnapshotClient, openClient } from '@base-kv/client/internal'
 import { type KeyLimits, KeyPrefix, scanRange } from './key-prefix.ts'
 import { LevelSnapshot, type Reader } from './level-snapshot.ts'
 import { type IteratorOptions, PageIterator } from './page-iterator.ts'
@@ -41,9 +35,9 @@ const SNAPSHOT_GETS_MAX = 32
 
 export class BaseKvLevel<KDefault = string, VDefault = string> extends AbstractLevel<Uint8Array, KDefault, VDefault> {
   readonly #prefix: KeyPrefix
-  readonly #cluster: AnyClientOptions | KvClient
+  readonly #cluster: ClientOptions | SnapshotClient
   // Set while the database is open. abstract-level checks that before it calls the underscore methods.
-  #opened: KvClient | undefined
+  #opened: SnapshotClient | undefined
   /** Writes wait for the snapshots that were requested before them, because `snapshot()` cannot wait itself. */
   #opening: Promise<unknown> | null = null
 
@@ -61,7 +55,7 @@ export class BaseKvLevel<KDefault = string, VDefault = string> extends AbstractL
    */
   constructor(
     prefix: string | Uint8Array,
-    cluster: AnyClientOptions | KvClient,
+    cluster: ClientOptions | SnapshotClient,
     options?: AbstractDatabaseOptions<KDefault, VDefault>,
   ) {
     const explicitSnapshots = 'endpoints' in cluster || 'snapshot' in cluster
@@ -81,7 +75,7 @@ export class BaseKvLevel<KDefault = string, VDefault = string> extends AbstractL
   }
 
   _snapshot(options: object): LevelSnapshot {
-    const opened = (this.#client as CurrentClient).snapshot(scanRange(this.#prefix.boundary({})))
+    const opened = this.#client.snapshot(scanRange(this.#prefix.boundary({})))
     const opening = Promise.allSettled([this.#opening, opened]).then(() => {
       if (this.#opening === opening) this.#opening = null
     })
@@ -160,7 +154,7 @@ export class BaseKvLevel<KDefault = string, VDefault = string> extends AbstractL
     return options?.snapshot ?? this.#client
   }
 
-  get #client(): KvClient {
+  get #client(): SnapshotClient {
     assert(this.#opened, 'the database is open')
     return this.#opened
   }

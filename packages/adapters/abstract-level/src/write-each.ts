@@ -1,12 +1,12 @@
 /** Non-atomic batches: the writes are applied independently and in any order, across any ranges. */
-import type { BatchOp, KvClient } from '@base-kv/client/internal'
+import type { BatchOp, SnapshotClient } from '@base-kv/client/internal'
 
 /** Limits on the writes in flight: one frame's worth, and within the client's buffer even with the largest values. */
 export const CHUNK_OPS = 1_024
 const CHUNK_BYTES = 8 * 1024 * 1024
 
 /** Rejects with the first failure, after all sent writes have settled. The last write to a key wins. */
-export async function writeEach(client: KvClient, ops: readonly BatchOp[]): Promise<void> {
+export async function writeEach(client: SnapshotClient, ops: readonly BatchOp[]): Promise<void> {
   const newest = new Map(ops.map((op) => [keyText(op), op]))
   for (const chunk of chunks(newest.values())) {
     const results = await Promise.allSettled(

@@ -6,7 +6,7 @@ import { Readable } from 'node:stream'
 import { setImmediate as nextTick } from 'node:timers/promises'
 import { KvError } from '@base-kv/base'
 import { allPages, type BrokerState, openBrokerState, publishedTopic } from '@base-kv/state-client'
-import type { ClientOptions, TokenFunction } from '@base-kv/client/internal'
+import type { ClientOptions } from '@base-kv/client/internal'
 import {
   type Connection,
   Engine,
@@ -35,10 +35,7 @@ import type { Broker, Client, ClientSubscription, Packet, Subscription } from '.
 import { type AedesBroker, checkAedes } from './private-members.ts'
 import { inPublishedOrder } from './published-order.ts'
 
-export interface PersistenceOptions<Token extends string | TokenFunction = string> extends Omit<
-  ClientOptions<Token>,
-  'storeName'
-> {
+export interface PersistenceOptions extends Omit<ClientOptions, 'storeName'> {
   /** Brokers with the same tenant share sessions and messages. Default: "mqtt". */
   readonly tenant?: string
   /** Messages that a session's queue always accepts. Default: the cluster's `inboxStoreConfig.queueMax`. */
@@ -75,7 +72,7 @@ export class AedesPersistence {
   #wills: Wills
   readonly #retained: RetainedMessages
 
-  constructor(given: PersistenceOptions<string | TokenFunction>) {
+  constructor(given: PersistenceOptions) {
     const { tenant = 'mqtt', queueMax = 0, dropOldest = false, sessionExpirySeconds = 0, ...rest } = given
     const { inFlightMax = IN_FLIGHT_DEFAULT, ...options } = rest
     this.#inFlightMax = Number(inFlightMax)

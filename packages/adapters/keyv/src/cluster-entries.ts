@@ -1,8 +1,8 @@
 /** The requests by which the store reads and writes its entries. Keys are those of the cluster. */
-import { type CurrentClient, decodeText, type KvError, type TxnWrite } from '@base-kv/client/internal'
+import { type SnapshotClient, decodeText, type KvError, type TxnWrite } from '@base-kv/client/internal'
 import { liveCheck, liveValue, type StoredValue } from './stored-value.ts'
 
-export type StoreClient = Pick<CurrentClient, 'get' | 'put' | 'txn' | 'scan' | 'deleteRange' | 'close'>
+export type StoreClient = Pick<SnapshotClient, 'get' | 'put' | 'txn' | 'scan' | 'deleteRange' | 'close'>
 
 export interface WriteOutcome {
   /** Whether the entry existed and had not expired. It is known only for a deletion, or if the caller asked for it. */

@@ -6,7 +6,7 @@
  * that takes `never`: it satisfies that type, but no call selects it, and an override with the released signature still compiles.
  */
 import { KvError, limits } from '@base-kv/base'
-import { type AnyClientOptions, openClient } from '@base-kv/client/internal'
+import { type ClientOptions, openClient } from '@base-kv/client/internal'
 import { Batches, CONCURRENT_KEYS_MAX } from './batches.ts'
 import { CallOrder } from './call-order.ts'
 import { ClusterEntries, isRefusal, type StoreClient, type WriteOutcome } from './cluster-entries.ts'
@@ -49,7 +49,7 @@ export class KeyvBaseKv {
    * @param client client options, or an open client, which `disconnect` then leaves open
    * @throws KvError BadConfig
    */
-  constructor(client: AnyClientOptions | StoreClient) {
+  constructor(client: ClientOptions | StoreClient) {
     const isOpen = typeof client === 'object' && client !== null && 'txn' in client
     this.#entries = new ClusterEntries(isOpen ? client : (this.#ownClient = openClient(client)))
     this.#order = new CallOrder(this.#entries)

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import type { v1 } from '@base-kv/protocol'
 import {
   assessHealth,
@@ -211,7 +211,7 @@ describe('recovery plan', () => {
     { voters: 'abc', start: 'g', end: 'm' },
     { voters: 'cd', start: 'm' },
   )
-  const client = { describe: async () => ({ nodes: stores.map((store) => ({ store })) }) } as unknown as KvClient
+  const client = { describe: async () => ({ nodes: stores.map((store) => ({ store })) }) } as unknown as SnapshotClient
   const plan = (lost: string) => recoverCluster({ lost: lost.split(''), dryRun: true }, { clients: [client], members })
 
   test('chooses the most recent replica, skips ranges with a quorum and names lost keys', async () => {

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { KvError } from '@base-kv/base'
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import { recoverCluster } from '../src/index.ts'
 
 const member = (service: string, node: string) => ({ id: `${service}-${node}`, service, node, address: node })
@@ -10,12 +10,14 @@ function service(name: string, nodes: readonly string[]) {
   const members = nodes.map((node) => member(name, node))
   const ranges = [{ id: '1_0', config: { voters: members.map(({ id }) => id) }, lastIndex: 5 }]
   const store = { id: `${name}-a`, name, node: 'a', epoch: '1', ranges }
-  return { members, client: { describe: async () => ({ nodes: [{ store }] }) } as unknown as KvClient }
+  return { members, client: { describe: async () => ({ nodes: [{ store }] }) } as unknown as SnapshotClient }
 }
 
 test('a service with an unnamed member, or without an answer, does not hold up another', async () => {
   const services = [service('one', ['a', 'b']), service('two', ['a', 'c'])]
-  const silent = { describe: () => Promise.reject(new KvError('Unreachable', 'no answer')) } as unknown as KvClient
+  const silent = {
+    describe: () => Promise.reject(new KvError('Unreachable', 'no answer')),
+  } as unknown as SnapshotClient
   const report = await recoverCluster(
     { lost: ['b'], dryRun: true },
     {
@@ -50,7 +52,7 @@ test('a range that the recovered log splits off late is recovered too', async ()
   const client = {
     describe: async () => ({ nodes: [{ store: { id: 'kv-a', name: 'kv', node: 'a', epoch: '1', ranges: ranges() } }] }),
     recover: async ({ rangeId }: { rangeId: string }) => (recovered.push(rangeId), { lastIndex: 5 }),
-  } as unknown as KvClient
+  } as unknown as SnapshotClient
   const members = [member('kv', 'a'), member('kv', 'b')]
   expect(await recoverCluster({ lost: ['b'], dryRun: false }, { clients: [client], members })).toMatchObject({
     incomplete: [],

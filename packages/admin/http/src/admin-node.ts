@@ -1,6 +1,6 @@
 /** The node's side of the admin API. While the node starts or stops, unavailable methods throw TryLater. */
 import type { HostId, LatencyHistogram } from '@base-kv/base'
-import type { Client, KeyWriter, KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient, KeyWriter } from '@base-kv/client/internal'
 import type { ClusterHealth } from '@base-kv/health'
 import type { History } from '@base-kv/history'
 import type { Landscape } from '@base-kv/landscape'
@@ -41,9 +41,9 @@ export interface AdminNode {
   /** Durably enables a feature level in this node's stores. The other nodes follow through gossip. */
   enableLevel(level: number): Promise<void>
   /** A shared client for range management. Do not close it. */
-  client(service: string): KvClient
+  client(service: string): SnapshotClient
   /** A shared client for the key routes. Do not close it. */
-  keys(traffic?: KeyTraffic): Client
+  keys(traffic?: KeyTraffic): SnapshotClient
   /** Executes one write, unless its range has already applied one with this ID. */
   idempotentWriter(id: WriteId, traffic: KeyTraffic): KeyWriter
   /**

@@ -1,7 +1,7 @@
 /** The HTTP form of `base-kv range …`. Each request returns when the change is complete, with the range's new version. */
 import { Type } from '@sinclair/typebox'
 import { KvError } from '@base-kv/base'
-import { chosenPair, chosenRange, type KvClient, parseBytes } from '@base-kv/client/internal'
+import { chosenPair, chosenRange, type SnapshotClient, parseBytes } from '@base-kv/client/internal'
 import { confirmLost, prepareRecovery } from '@base-kv/health'
 import { versionNumber } from '@base-kv/landscape'
 import type { v1 } from '@base-kv/protocol'
@@ -171,7 +171,7 @@ export const rangeEndpoints = [
 ]
 
 /** @throws KvError NotFound for an unknown service */
-function clientOf(node: AdminNode, service: string): KvClient {
+function clientOf(node: AdminNode, service: string): SnapshotClient {
   landscapeOf(node, service)
   return node.client(service)
 }

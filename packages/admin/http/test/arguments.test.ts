@@ -1,6 +1,6 @@
 /** A request reaches the store and key that it names, or is rejected with nothing changed. */
 import { afterAll, beforeEach, expect, test } from '@jest/globals'
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import { landscapeOf } from '@base-kv/landscape'
 import { endpoints } from '../src/endpoints.ts'
 import { argumentsOf } from '../src/request-arguments.ts'
@@ -11,7 +11,7 @@ const client = (service: string) =>
   ({
     split: async () => (calls.push({ service }), { left: { id: '1_0' }, rightId: '1_1' }),
     changeReplicas: async (change: object) => (calls.push(change), { id: '1_0' }),
-  }) as unknown as KvClient
+  }) as unknown as SnapshotClient
 const landscapes = () => new Map(['kv.store', 'retain.store'].map((name) => [name, landscapeOf([store])]))
 const server = await startTestServer({ overrides: { client, landscapes } })
 afterAll(() => server.close())

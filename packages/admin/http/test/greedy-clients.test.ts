@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
 import { withResolvers } from '@base-kv/base'
-import type { Client } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import { until } from '@base-kv/test-kit'
 import type { AdminServer, KeyTraffic } from '../src/index.ts'
 import { startTestServer } from './test-server.ts'
@@ -18,11 +18,11 @@ beforeEach(async () => {
   ;[sockets, started, gate] = [[], [], Promise.resolve()]
   const keys = (traffic?: KeyTraffic) => {
     started.push(traffic)
-    const client: Partial<Client> = {
+    const client: Partial<SnapshotClient> = {
       txn: () => gate.then(() => ({ succeeded: true, revision: 2, entries: [] })),
       getEntry: (key) => gate.then(() => ({ key: Buffer.from(key), value: Buffer.alloc(Number(key)), revision: 2 })),
     }
-    return client as Client
+    return client as SnapshotClient
   }
   server = await startTestServer({ overrides: { keys }, keys: { callers: 'local', bodyBytesMax: 4 * MIB } })
 })

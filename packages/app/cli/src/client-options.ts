@@ -1,6 +1,6 @@
 /** The options that every command has which talks to a cluster, and the client made from them. */
 import { KvError, limits, parseDurationMs } from '@base-kv/base'
-import type { AnyClientOptions, ClusterDescription, CurrentClient } from '@base-kv/client/internal'
+import type { ClientOptions, ClusterDescription, SnapshotClient } from '@base-kv/client/internal'
 import { Command, Option } from 'commander'
 import { addRenamedOption } from './command.ts'
 import { parseEndpoints } from './endpoints.ts'
@@ -88,7 +88,7 @@ export const givenTimeout = (flags: ClientFlags): { readonly timeoutMs?: number 
 export const givenEndpoints = ({ endpoints }: ClientFlags): string | undefined =>
   endpoints ?? (process.env.BASE_KV_ENDPOINTS || undefined)
 
-export async function clientOptions(flags: ClientFlags): Promise<AnyClientOptions> {
+export async function clientOptions(flags: ClientFlags): Promise<ClientOptions> {
   const credentials = await clientCredentials(flags)
   const endpoints =
     givenEndpoints(flags) ?? (await import('./cluster/local-endpoints.ts')).localEndpoints() ?? DEFAULT_ENDPOINTS
@@ -103,7 +103,7 @@ export async function clientOptions(flags: ClientFlags): Promise<AnyClientOption
 }
 
 /** Runs `work` with a client, and closes the client afterwards. */
-export async function withClient<T>(flags: ClientFlags, work: (client: CurrentClient) => Promise<T>): Promise<T> {
+export async function withClient<T>(flags: ClientFlags, work: (client: SnapshotClient) => Promise<T>): Promise<T> {
   const options = await clientOptions(flags)
   const { openClient } = await import('@base-kv/client/internal')
   const client = asBadRequest(() => openClient(options))

@@ -1,7 +1,7 @@
 /** What `status`, `range`, `balancer` and `load` tell a person, while programs get the same values as before. */
 import { expect, jest } from '@jest/globals'
 import { KvError } from '@base-kv/base'
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import { noBalancers, type NodeCluster, sleep, startNodes, test } from '@base-kv/sim/nodes'
 import { defaultSnapshotPace } from '../../../base-kv/store/src/snapshot/snapshot-pace.ts'
 import { ok, run, start, useCluster } from './simulated-cli.ts'
@@ -109,7 +109,7 @@ test('load shows the errors of each interval, and counts each error code', async
   const c = await startNodes(1, { settings: noBalancers })
   const { result } = start(c, 'load --rate 10 --duration 12s --reads 100 -o table')
   await sleep(1_000)
-  using get = jest.spyOn(Object.getPrototypeOf(c.client) as KvClient, 'get')
+  using get = jest.spyOn(Object.getPrototypeOf(c.client) as SnapshotClient, 'get')
   for (const code of ['TryLater', 'TryLater', 'Unreachable'] as const)
     get.mockRejectedValueOnce(new KvError(code, 'no'))
   const { stderr } = await result

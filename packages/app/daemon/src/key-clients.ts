@@ -2,7 +2,7 @@
 import { KvError, limits } from '@base-kv/base'
 import {
   type ClientDeps,
-  type CurrentClient,
+  type SnapshotClient,
   IdempotentWriter,
   type KeyWriter,
   openClient,
@@ -25,7 +25,7 @@ export class KeyClients {
   readonly #credentials: Pick<ChannelOptions, 'tls' | 'token'>
   readonly #deps: KeyClientsDeps
   /** By traffic and timeout. */
-  readonly #clients = new Map<string, CurrentClient>()
+  readonly #clients = new Map<string, SnapshotClient>()
   /** By traffic and address. */
   readonly #channels = new Map<string, RpcChannel>()
 
@@ -34,7 +34,7 @@ export class KeyClients {
     this.#deps = deps
   }
 
-  client(traffic: KeyTraffic): CurrentClient {
+  client(traffic: KeyTraffic): SnapshotClient {
     const timeoutMs = this.#deps.timeoutMs()
     const name = `${traffic} ${timeoutMs}`
     const client =

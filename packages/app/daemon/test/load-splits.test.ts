@@ -1,6 +1,6 @@
 /** Which workloads make complete nodes split a range under the default rules, and what counts as load. */
 import { expect } from '@jest/globals'
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import { type NodeCluster, sleep, startNodes, test, withBalancers } from '@base-kv/sim/nodes'
 import { until } from '@base-kv/test-kit'
 
@@ -37,7 +37,7 @@ async function decision(cluster: NodeCluster, perSecond: number, request: () => 
   return `${status} by ${rule}`
 }
 
-type Request = (client: KvClient, random: (bound: number) => number) => Promise<unknown>
+type Request = (client: SnapshotClient, random: (bound: number) => number) => Promise<unknown>
 
 test.each<[string, number, Request, string]>([
   ['a few large values', 20, (kv, random) => kv.put(key(random(KEYS)), Buffer.alloc(40_000)), 'ok by relief'],

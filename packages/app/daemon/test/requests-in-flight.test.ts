@@ -1,6 +1,6 @@
 /** A request that a frozen or partitioned leader holds goes to the new leader, if a retry is safe. */
 import { expect } from '@jest/globals'
-import { type CurrentClient, openClient } from '@base-kv/client/internal'
+import { type SnapshotClient, openClient } from '@base-kv/client/internal'
 import { v1 } from '@base-kv/protocol'
 import {
   bytes,
@@ -25,7 +25,7 @@ interface Site {
   readonly leader: ClusterNode
   /** Leads the other keys. */
   readonly survivor: ClusterNode
-  readonly client: CurrentClient
+  readonly client: SnapshotClient
 }
 
 async function start(): Promise<Site> {
@@ -122,7 +122,7 @@ test('a node without a replica repeats a read once gossip names the new leader',
 test('a put follows the new leader as quickly after its client has waited for turns', async () => {
   const site = await start()
   const clients = Array.from({ length: 8 }, () => site.c.openClient())
-  const hold = (client: CurrentClient) =>
+  const hold = (client: SnapshotClient) =>
     client.transact(async (tx) => {
       const count = Number(text(await tx.get('x')))
       await sleep(200)

@@ -1,12 +1,12 @@
 /** Stale reads use the first endpoint whenever it is fit for them, and never wait for it otherwise. */
 import { expect } from '@jest/globals'
-import { type CurrentClient, openClient } from '@base-kv/client/internal'
+import { type SnapshotClient, openClient } from '@base-kv/client/internal'
 import { type ClusterNode, noBalancers, type NodeCluster, sleep, startNodes, test } from '@base-kv/sim/nodes'
 
 /** The delay that a far node adds to each call of the client. */
 const FAR_MS = 100
 
-function openNear(c: NodeCluster, first: ClusterNode, near = first): CurrentClient {
+function openNear(c: NodeCluster, first: ClusterNode, near = first): SnapshotClient {
   const { clientDeps } = c
   const openChannel: typeof clientDeps.openChannel = (address, options) => {
     const channel = clientDeps.openChannel(address, options)
@@ -28,11 +28,11 @@ async function start() {
   return { c, first, client }
 }
 
-const get = (client: CurrentClient): Promise<unknown> => client.getText('key', { consistency: 'stale' })
-const scan = (client: CurrentClient): Promise<unknown> => Array.fromAsync(client.scan({}, { consistency: 'stale' }))
+const get = (client: SnapshotClient): Promise<unknown> => client.getText('key', { consistency: 'stale' })
+const scan = (client: SnapshotClient): Promise<unknown> => Array.fromAsync(client.scan({}, { consistency: 'stale' }))
 
 /** Reads ten times a second. */
-async function read(client: CurrentClient, seconds: number, call = get) {
+async function read(client: SnapshotClient, seconds: number, call = get) {
   const seen = { results: new Set<unknown>(), slowestMs: 0 }
   for (let count = 0; count < 10 * seconds; count++) {
     const startMs = performance.now()
@@ -45,7 +45,7 @@ async function read(client: CurrentClient, seconds: number, call = get) {
 
 const readsAt = ({ gateway }: ClusterNode): number => gateway.carriedOut.get('kv.store')!.reads
 
-async function isUsed(node: ClusterNode, client: CurrentClient, call = get): Promise<boolean> {
+async function isUsed(node: ClusterNode, client: SnapshotClient, call = get): Promise<boolean> {
   const before = readsAt(node)
   await read(client, 1, call)
   return readsAt(node) - before >= 10

@@ -1,7 +1,7 @@
 /** Watches, mirrors, observers, lock waits and leases recover from a fault, or fail visibly. */
 import { afterEach, expect, jest } from '@jest/globals'
 import { KvError } from '@base-kv/base'
-import { type CurrentClient, decodeText, mirror, openClient, type WatchStatus } from '@base-kv/client/internal'
+import { type SnapshotClient, decodeText, mirror, openClient, type WatchStatus } from '@base-kv/client/internal'
 import { noBalancers, type NodeCluster, sleep, splitAt, startNodes, test } from '@base-kv/sim/nodes'
 import { until } from '@base-kv/test-kit'
 
@@ -33,7 +33,10 @@ async function startWithOneEndpoint() {
 }
 
 /** After `refuse`, the client's streams fail with the error, as if the node had sent it. */
-function openRefusable(c: NodeCluster): { client: CurrentClient; refuse(error: KvError | null, times?: number): void } {
+function openRefusable(c: NodeCluster): {
+  client: SnapshotClient
+  refuse(error: KvError | null, times?: number): void
+} {
   const deps = c.clientDeps
   let refusal = { error: null as KvError | null, times: 0 }
   const check = (): void => {

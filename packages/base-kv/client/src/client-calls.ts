@@ -14,7 +14,6 @@ import type {
   SplitResult,
   TransferOptions,
 } from './admin/management.ts'
-import type { Omissible } from './omissible.ts'
 import type { Bytes, CallOptions, ReadOptions } from './options.ts'
 import type { ClusterDescription, DescribeOptions } from './admin/describe-cluster.ts'
 import type { BatchOp, Change, CompareAndSetResult, IncrementOp, ServiceCall } from './keys/request.ts'
@@ -23,26 +22,60 @@ import type { DiscardOptions, RecoverOptions, RecreateOptions } from './admin/re
 import type { KeySpan, KeyValue, ScanOptions, ScanRange } from './keys/scan.ts'
 import type { Snapshot, SnapshotOptions } from './keys/snapshot.ts'
 import type { TransactOptions } from './transactions/transact.ts'
-import type { SpanTx, Tx } from './transactions/tx.ts'
-import type { AnyTransaction, PutOptions, RenewOptions, Transaction, TxnResult } from './transactions/txn.ts'
+import type { SpanTx } from './transactions/tx.ts'
+import type { AnyTransaction, PutOptions, RenewOptions, TxnResult } from './transactions/txn.ts'
 import type { Watch, WatchOptions, WatchSpan } from './watch/watch.ts'
 
-/** The calls of release 0.1.1. */
-interface FirstCalls {
+/**
+ * A connection to one service of a cluster. Calls reject with a `KvError`, whose `applied` is "no" or "unknown". Writes
+ * are retried until their deadline and applied at most once; one that is still unanswered fails with `OutcomeUnknown`.
+ * Input buffers may be reused once a call returns, and returned buffers belong to the caller.
+ *
+ * This is what `openClient` returns. Later releases add calls to it, so a wrapper or mock should implement a `Pick` of it.
+ */
+export interface SnapshotClient {
   /** Replaces the key's value, and its TTL or lease. */
   put(key: Bytes, value: Bytes, options?: PutOptions): Promise<void>
   /** Like `get`, with the key's revision, TTL and lease. */
   getEntry(key: Bytes, options?: ReadOptions): Promise<Entry | undefined>
   /** Returns the value, or undefined if the key does not exist. */
   get(key: Bytes, options?: ReadOptions): Promise<Uint8Array | undefined>
+  /**
+   * Like `get`, decoded as UTF-8.
+   * @throws KvError BadRequest if the value is not valid UTF-8
+   */
+  getText(key: Bytes, options?: ReadOptions): Promise<string | undefined>
+  /**
+   * Like `get`, parsed as JSON. The result is not checked against `T`.
+   * @throws KvError BadRequest if it is not JSON
+   */
+  getJson<T = unknown>(key: Bytes, options?: ReadOptions): Promise<T | undefined>
+  /**
+   * Like `put`, serialized with `JSON.stringify`.
+   * @throws KvError BadRequest if the value has no JSON form
+   */
+  putJson(key: Bytes, value: unknown, options?: PutOptions): Promise<void>
   /** Deletes a key. Succeeds even if it does not exist. */
   delete(key: Bytes, options?: CallOptions): Promise<void>
   /** Atomically writes `value` if the current value is `expect`. With `expect: null`, the key must not exist. */
   compareAndSet(key: Bytes, change: Change, options?: PutOptions): Promise<CompareAndSetResult>
+  /**
+   * Atomically adds `delta` (default 1) to the decimal integer in a key; an absent key counts as 0. The key keeps its TTL
+   * or lease.
+   * @returns the new value
+   * @throws KvError BadRequest if the value is not an integer or would overflow
+   */
+  increment(key: Bytes, delta?: number, options?: IncrementOptions): Promise<number>
   /** Applies the operations atomically, across ranges. A TTL or lease in `options` is for the puts that have none. */
-  batch(ops: readonly BatchOp[], options?: PutOptions): Promise<void>
+  batch(ops: readonly (BatchOp | IncrementOp)[], options?: PutOptions): Promise<void>
   /** A conditional transaction: atomic and strictly serializable, across ranges. `options` are as for `batch`. */
-  txn(transaction: Transaction, options?: PutOptions): Promise<TxnResult>
+  txn(transaction: AnyTransaction, options?: PutOptions): Promise<TxnResult>
+  /**
+   * Runs `work` and commits its writes atomically, provided that nothing it read has changed. Otherwise it runs `work`
+   * again after a pause, so `work` must have no other effects.
+   * @returns the result of the run that committed
+   */
+  transact<T>(work: (tx: SpanTx) => T | Promise<T>, options?: TransactOptions): Promise<T>
   /** Counts keys page by page; `timeoutMs` applies to each page. */
   count(span?: KeySpan, options?: ScanOptions): Promise<number>
   /**
@@ -70,6 +103,11 @@ interface FirstCalls {
    */
   tryLock(key: Bytes, options?: LockOptions): Promise<Lock | undefined>
   /**
+   * One candidate or observer in the election at `key`. Sends nothing by itself.
+   * @throws KvError BadRequest
+   */
+  elect(key: Bytes, options?: ElectionOptions): Election
+  /**
    * Sends a service-specific command or query.
    * @returns the encoded reply
    */
@@ -80,6 +118,8 @@ interface FirstCalls {
   scan(range?: ScanRange, options?: ScanOptions): AsyncIterable<KeyValue>
   /** Like `scan`, but yields non-empty pages. */
   scanPages(range?: ScanRange, options?: ScanOptions): AsyncIterable<KeyValue[]>
+  /** Opens the keys of a span as they are at one instant during this call, across any number of ranges. Close it. */
+  snapshot(span?: KeySpan, options?: SnapshotOptions): Promise<Snapshot>
   /** Queries every node for the selected ranges (default: all). Rejects only if no node responds. */
   describe(options?: DescribeOptions): Promise<ClusterDescription>
   transfer(options: TransferOptions): Promise<v1.RangeDescriptor.$Properties>
@@ -93,86 +133,10 @@ interface FirstCalls {
   /** Recovers a range from one replica after permanent quorum loss. Writes missing from that replica are lost. */
   recover(options: RecoverOptions): Promise<v1.RangeDescriptor.$Properties>
   /** Creates empty ranges for keys of which every replica is lost. A step of `recoverCluster`, which finds those keys. */
-  recreate?(options: RecreateOptions): Promise<string[]>
+  recreate(options: RecreateOptions): Promise<string[]>
   /** Deletes a corrupt or empty replica of a range that no longer exists. A step of `recoverCluster`. */
-  discardReplica?(options: DiscardOptions): Promise<boolean>
+  discardReplica(options: DiscardOptions): Promise<boolean>
   /** Closes the client. Writes already sent fail with `OutcomeUnknown`, and other calls with `Unreachable`. */
   close(): void
   [Symbol.dispose](): void
 }
-
-/**
- * The calls that were added since. New calls go here.
- *
- * This is a namespace for the sake of `let client = openClient(…); client = wrap(client)`, where `wrap` returns one of the
- * earlier types below. TypeScript lets their optional members stand for the members of a namespace, but not of an interface.
- */
-declare namespace laterCalls {
-  /**
-   * Like `get`, decoded as UTF-8.
-   * @throws KvError BadRequest if the value is not valid UTF-8
-   */
-  function getText(key: Bytes, options?: ReadOptions): Promise<string | undefined>
-  /**
-   * Like `get`, parsed as JSON. The result is not checked against `T`.
-   * @throws KvError BadRequest if it is not JSON
-   */
-  function getJson<T = unknown>(key: Bytes, options?: ReadOptions): Promise<T | undefined>
-  /**
-   * Like `put`, serialized with `JSON.stringify`.
-   * @throws KvError BadRequest if the value has no JSON form
-   */
-  function putJson(key: Bytes, value: unknown, options?: PutOptions): Promise<void>
-  /**
-   * Atomically adds `delta` (default 1) to the decimal integer in a key; an absent key counts as 0. The key keeps its TTL
-   * or lease.
-   * @returns the new value
-   * @throws KvError BadRequest if the value is not an integer or would overflow
-   */
-  function increment(key: Bytes, delta?: number, options?: IncrementOptions): Promise<number>
-  /**
-   * Runs `work` and commits its writes atomically, provided that nothing it read has changed. Otherwise it runs `work`
-   * again after a pause, so `work` must have no other effects.
-   * @returns the result of the run that committed
-   */
-  function transact<T>(work: (tx: SpanTx) => T | Promise<T>, options?: TransactOptions): Promise<T>
-  /**
-   * One candidate or observer in the election at `key`. Sends nothing by itself.
-   * @throws KvError BadRequest
-   */
-  function elect(key: Bytes, options?: ElectionOptions): Election
-  /** Opens the keys of a span as they are at one instant during this call, across any number of ranges. Close it. */
-  function snapshot(span?: KeySpan, options?: SnapshotOptions): Promise<Snapshot>
-}
-
-type LaterCalls = typeof laterCalls
-
-/**
- * A connection to one service of a cluster. Calls reject with a `KvError`, whose `applied` is "no" or "unknown". Writes
- * are retried until their deadline and applied at most once; one that is still unanswered fails with `OutcomeUnknown`.
- * Input buffers may be reused once a call returns, and returned buffers belong to the caller.
- *
- * This is what `openClient` returns. Later releases add calls to it, so a wrapper or mock should implement a `Pick` of it.
- */
-export interface SnapshotClient extends FirstCalls, LaterCalls {
-  /** Applies the operations atomically, across ranges. A TTL or lease in `options` is for the puts that have none. */
-  batch(ops: readonly (BatchOp | IncrementOp)[], options?: PutOptions): Promise<void>
-  /** A conditional transaction: atomic and strictly serializable, across ranges. `options` are as for `batch`. */
-  txn(transaction: AnyTransaction, options?: PutOptions): Promise<TxnResult>
-}
-
-/**
- * The calls that an implementation for release 0.1.x has.
- * @deprecated Use `SnapshotClient`, or a `Pick` of it. On this type, later calls are not checked.
- */
-export interface KvClient extends FirstCalls, Omissible<LaterCalls> {}
-
-type SecondCalls = Pick<LaterCalls, 'getText' | 'getJson' | 'putJson' | 'increment' | 'elect'> & {
-  transact<T>(work: (tx: Tx) => T | Promise<T>, options?: TransactOptions): Promise<T>
-}
-
-/**
- * The calls that an implementation for release 0.2.0 has.
- * @deprecated Use `SnapshotClient`, or a `Pick` of it. On this type, later calls are not checked.
- */
-export interface Client extends FirstCalls, SecondCalls, Omissible<Omit<LaterCalls, keyof SecondCalls>> {}

@@ -9,7 +9,7 @@ export type {
   SplitResult,
   TransferOptions,
 } from './admin/management.ts'
-export type { Client, KvClient, SnapshotClient } from './client-calls.ts'
+export type { SnapshotClient } from './client-calls.ts'
 export { openClient } from './open-client.ts'
 export type { Bytes, CallOptions, ClientDeps, ClientOptions, Consistency, Lifetime, ReadOptions } from './options.ts'
 export type { ClusterDescription, NodeDescription, RangeSelection } from './admin/describe-cluster.ts'
@@ -26,13 +26,12 @@ export type { Election, ElectionOptions, Leader } from './locks/election.ts'
 export type { IncrementOptions } from './keys/increment.ts'
 export { type Mirror, mirror, type MirrorChange, type MirrorOptions } from './watch/mirror.ts'
 export type { TransactOptions } from './transactions/transact.ts'
-export type { SpanTx, Tx } from './transactions/tx.ts'
+export type { SpanTx } from './transactions/tx.ts'
 export type {
   AnyTransaction,
   PutOptions,
   RenewOptions,
   SpanCheck,
-  Transaction,
   TxnCheck,
   TxnResult,
   TxnWrite,

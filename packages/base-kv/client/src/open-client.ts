@@ -12,7 +12,7 @@ import {
 } from './arguments/call-options.ts'
 import { checkObject } from './arguments/check-arguments.ts'
 import { rejectionWithCallers } from './caller-stack.ts'
-import type { Client, SnapshotClient } from './client-calls.ts'
+import type { SnapshotClient } from './client-calls.ts'
 import { coerceFlag, coerceTimeout, type FieldRules } from './arguments/coerce-arguments.ts'
 import { deleteRange, type DeleteRangeOptions, type DeleteSpan } from './keys/delete-range.ts'
 import { type Election, type ElectionOptions, openElection } from './locks/election.ts'
@@ -46,7 +46,6 @@ import {
   type Bytes,
   type CallOptions,
   type ClientDeps,
-  type AnyClientOptions,
   type ClientOptions,
   readSettings,
   type ReadOptions,
@@ -100,15 +99,12 @@ import { openWatch, type Watch, type WatchOptions, type WatchSpan } from './watc
  * Creates a client, which connects on first use.
  * @throws KvError BadConfig if an option is invalid, or if the client cannot work on this version of Node.js
  */
-export function openClient(options: AnyClientOptions, deps?: ClientDeps): SnapshotClient
-/** The released signature comes last, because `Parameters<typeof openClient>` takes that one. */
-export function openClient(options: ClientOptions, deps?: ClientDeps): SnapshotClient
-export function openClient(options: AnyClientOptions, deps: ClientDeps = realDeps): SnapshotClient {
+export function openClient(options: ClientOptions, deps: ClientDeps = realDeps): SnapshotClient {
   checkNodeVersion()
   return new ClusterClient(readSettings(options), deps)
 }
 
-export const snapshotCalls = (client: Client): SnapshotCalls => ClusterClient.snapshotCalls(client)
+export const snapshotCalls = (client: SnapshotClient): SnapshotCalls => ClusterClient.snapshotCalls(client)
 
 class ClusterClient implements SnapshotClient {
   readonly #settings: Settings
@@ -272,7 +268,7 @@ class ClusterClient implements SnapshotClient {
   }
 
   /** For the HTTP routes, whose callers hold only the ID of a snapshot. */
-  static snapshotCalls(client: Client): SnapshotCalls {
+  static snapshotCalls(client: SnapshotClient): SnapshotCalls {
     assert(#deps in client, 'the client came from openClient')
     return new SnapshotCalls(client.#deps)
   }

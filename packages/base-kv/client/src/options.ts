@@ -20,7 +20,7 @@ export type Consistency = 'linearizable' | 'lease' | 'stale'
 /** Strings are encoded as UTF-8. */
 export type Bytes = Uint8Array | string
 
-export interface ClientOptions<Token extends string | TokenFunction = string> {
+export interface ClientOptions {
   /** `host:port` of one or more nodes. The others are discovered automatically. */
   readonly endpoints: readonly string[]
   /** Service name. Default "kv.store". */
@@ -31,7 +31,7 @@ export interface ClientOptions<Token extends string | TokenFunction = string> {
    * Bearer token, for a cluster with access control. Sent only over TLS or to a loopback address. For a token that
    * expires, give a function that returns the current one.
    */
-  readonly token?: Token
+  readonly token?: string | TokenFunction
   /** Deadline per call or scan page, including retries. Default 5,000. */
   readonly timeoutMs?: number
   /** Time without any reachable node before calls fail with `Unreachable`. Default 1,000. */
@@ -51,9 +51,6 @@ export interface ClientOptions<Token extends string | TokenFunction = string> {
   readonly inFlightMax?: number
   readonly log?: Log
 }
-
-/** The options that `openClient` accepts: the token may be a function. */
-export type AnyClientOptions = ClientOptions<string | TokenFunction>
 
 export interface CallOptions {
   readonly timeoutMs?: number
@@ -104,7 +101,7 @@ const DEFAULT_STORE = 'kv.store'
 const withoutScheme = (endpoint: string): string => endpoint.replace(/^http:\/\/([^/]+)\/?$/i, '$1')
 
 /** @throws KvError BadConfig */
-export function readSettings(options: AnyClientOptions): Settings {
+export function readSettings(options: ClientOptions): Settings {
   if (!Array.isArray(options?.endpoints) || options.endpoints.some((text) => typeof text !== 'string')) {
     throw new KvError('BadConfig', 'endpoints must be an array of strings', {
       hint: "for example { endpoints: ['127.0.0.1:7701'] }",

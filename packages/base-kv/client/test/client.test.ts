@@ -1,7 +1,7 @@
 import { KvError, limits } from '@base-kv/base'
 import { describe, expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit'
-import { type KvClient, openClient } from '../src/internal.ts'
+import { type SnapshotClient, openClient } from '../src/internal.ts'
 import { realDeps } from '../src/options.ts'
 import { closing, collect, errorFrom, open, openCluster, openOnVirtualTime, startCluster, textOf } from './opened.ts'
 
@@ -68,7 +68,7 @@ describe('basic operations', () => {
     const { cluster, client } = await openCluster(3)
     for (let i = 0; i < 20; i++) cluster.map.set(`k${String(i).padStart(2, '0')}`, Buffer.from(`v${i}`))
     cluster.map.set('z', Buffer.from('z'))
-    const keys = async (range: Parameters<KvClient['scan']>[0]): Promise<string[]> =>
+    const keys = async (range: Parameters<SnapshotClient['scan']>[0]): Promise<string[]> =>
       (await collect(client.scan(range))).map(({ key }) => textOf(key)!)
     expect(await keys({})).toHaveLength(21)
     expect(await keys({ prefix: 'k1' })).toEqual(Array.from({ length: 10 }, (_, i) => `k1${i}`))
@@ -102,25 +102,25 @@ describe('basic operations', () => {
 
 describe('refused before anything is sent', () => {
   test.each([
-    ['an empty key', (client: KvClient) => client.put('', 'v'), /key is empty/],
-    ['a long key', (client: KvClient) => client.get(Buffer.alloc(limits.keyBytesMax + 1)), /limit of 16384/],
+    ['an empty key', (client: SnapshotClient) => client.put('', 'v'), /key is empty/],
+    ['a long key', (client: SnapshotClient) => client.get(Buffer.alloc(limits.keyBytesMax + 1)), /limit of 16384/],
     [
       'a large value',
-      (client: KvClient) => client.put('k', Buffer.alloc(limits.valueBytesMax + 1)),
+      (client: SnapshotClient) => client.put('k', Buffer.alloc(limits.valueBytesMax + 1)),
       /limit of 1048576/,
     ],
     [
       'too many operations in a batch',
-      (client: KvClient) => client.batch(Array.from({ length: 4097 }, () => ({ delete: { key: 'k' } }))),
+      (client: SnapshotClient) => client.batch(Array.from({ length: 4097 }, () => ({ delete: { key: 'k' } }))),
       /limit of 4096/,
     ],
     [
       'too many bytes in a batch',
-      (client: KvClient) =>
+      (client: SnapshotClient) =>
         client.batch(Array.from({ length: 5 }, (_, i) => ({ put: { key: `${i}`, value: Buffer.alloc(1024 * 1024) } }))),
       /limit of 4194304/,
     ],
-    ['a limit that is none', (client: KvClient) => collect(client.scan({ limit: 0 })), /invalid limit 0/],
+    ['a limit that is none', (client: SnapshotClient) => collect(client.scan({ limit: 0 })), /invalid limit 0/],
   ])('%s', async (_, call, message) => {
     const { cluster, client } = await openCluster(1)
     const error = await errorFrom(call(client))

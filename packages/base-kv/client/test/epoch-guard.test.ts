@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
 import { assessHealth, observeCluster } from '@base-kv/health'
-import { type KvClient, openClient } from '../src/internal.ts'
+import { type SnapshotClient, openClient } from '../src/internal.ts'
 import { FakeCluster } from './fake-cluster.ts'
 
 let original: FakeCluster
 let second: FakeCluster
-let client: KvClient
+let client: SnapshotClient
 
 beforeEach(async () => {
   original = await FakeCluster.start(2)

@@ -5,7 +5,7 @@ import { describe, expect, test } from '@jest/globals'
 import { connect } from 'node:net'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
-import { type KvClient, openClient } from '../src/internal.ts'
+import { type SnapshotClient, openClient } from '../src/internal.ts'
 import { realDeps } from '../src/options.ts'
 import { answer, type SeenOp } from './fake-cluster.ts'
 import {
@@ -199,7 +199,7 @@ describe('failures and their outcomes', () => {
   test('a permanent refusal by every node is reported as such, not as Unreachable', async () => {
     const cluster = await startCluster(2)
     cluster.refusal = new KvError('NotFound', 'this node hosts no store nope', { hint: 'stores here: kv.store' })
-    const calls = [(client: KvClient) => client.put('k', 'v'), (client: KvClient) => client.describe()]
+    const calls = [(client: SnapshotClient) => client.put('k', 'v'), (client: SnapshotClient) => client.describe()]
     for (const call of calls) {
       const error = await errorFrom(call(open({ endpoints: cluster.endpoints, storeName: 'nope' })))
       expect(error).toMatchObject({ code: 'NotFound', hint: 'stores here: kv.store' })

@@ -2,7 +2,7 @@
 import { KvError } from '@base-kv/base'
 import { VirtualTime } from '@base-kv/test-kit'
 import { afterEach, expect } from '@jest/globals'
-import { type ClientOptions, type KvClient, openClient } from '../src/internal.ts'
+import { type ClientOptions, type SnapshotClient, openClient } from '../src/internal.ts'
 import { realDeps } from '../src/options.ts'
 import { FakeCluster, strangeServer } from './fake-cluster.ts'
 
@@ -18,7 +18,7 @@ export async function startCluster(count: number, change?: (cluster: FakeCluster
   return cluster
 }
 
-export function open(options: ClientOptions): KvClient {
+export function open(options: ClientOptions): SnapshotClient {
   const client = openClient(options)
   closing.push(() => client.close())
   return client
@@ -30,7 +30,7 @@ export async function openCluster(...args: Parameters<typeof startCluster>) {
 }
 
 /** A client whose deadlines and back-offs pass only when the test advances `time`. */
-export function openOnVirtualTime(options: ClientOptions): { client: KvClient; time: VirtualTime } {
+export function openOnVirtualTime(options: ClientOptions): { client: SnapshotClient; time: VirtualTime } {
   const time = new VirtualTime()
   const client = openClient(options, { ...realDeps, clock: time, timers: time })
   closing.push(() => client.close())
@@ -38,7 +38,7 @@ export function openOnVirtualTime(options: ClientOptions): { client: KvClient; t
 }
 
 /** Advances time until `call` settles. The node must answer reads: one before each step flushes earlier replies. */
-export async function advanceThrough<T>(call: Promise<T>, client: KvClient, time: VirtualTime): Promise<T> {
+export async function advanceThrough<T>(call: Promise<T>, client: SnapshotClient, time: VirtualTime): Promise<T> {
   let isSettled = false
   void Promise.allSettled([call]).then(() => (isSettled = true))
   for (await client.get('barrier'); !isSettled; await client.get('barrier')) time.advance(10)
@@ -68,6 +68,6 @@ export async function collect<T>(items: AsyncIterable<T>): Promise<T[]> {
   return all
 }
 
-export async function putsUntil(client: KvClient, condition: () => boolean): Promise<void> {
+export async function putsUntil(client: SnapshotClient, condition: () => boolean): Promise<void> {
   while (!condition()) await client.put('k', 'v')
 }

@@ -7,7 +7,7 @@ import { KvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { expect, test } from '@jest/globals'
 import * as fc from 'fast-check'
-import { type KvClient, openClient } from '../src/internal.ts'
+import { type SnapshotClient, openClient } from '../src/internal.ts'
 import { answer, type Fate, FakeCluster } from './fake-cluster.ts'
 
 type Trouble = 'refuse' | 'badVersion' | 'noSpace' | 'unknown' | 'appliedUnknown' | 'break' | 'appliedBreak' | 'silence'
@@ -98,7 +98,11 @@ test('every operation settles once, with its true outcome', async () => {
   }
 })
 
-async function run(client: KvClient, { kind, trouble, hasLongTimeout }: Step, id: string): Promise<'done' | KvError> {
+async function run(
+  client: SnapshotClient,
+  { kind, trouble, hasLongTimeout }: Step,
+  id: string,
+): Promise<'done' | KvError> {
   // Silence ends by the deadline only: it is waited for briefly, so that the test is short.
   const timeoutMs = trouble === 'silence' ? 60 : hasLongTimeout ? 60_000 : 150
   let ended = 0

@@ -1,7 +1,7 @@
 /** Calls that do not match the declared types but that release 91a567a accepts. Each must work, with a warning. */
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
 import { v1 } from '@base-kv/protocol'
-import type { KvClient } from '../src/internal.ts'
+import type { SnapshotClient } from '../src/internal.ts'
 import { readSettings } from '../src/options.ts'
 import { callRequest } from '../src/keys/request.ts'
 import { collect, open, startCluster, textOf } from './opened.ts'
@@ -16,13 +16,13 @@ beforeEach(() => {
 })
 afterEach(() => void jest.restoreAllMocks())
 
-async function openWithKeys(): Promise<KvClient> {
+async function openWithKeys(): Promise<SnapshotClient> {
   const client = open({ endpoints: (await startCluster(1)).endpoints })
   for (const key of ['a', 'b', 'c']) await client.put(key, key)
   return client
 }
 
-const call = (client: KvClient, method: string, args: unknown[]): unknown =>
+const call = (client: SnapshotClient, method: string, args: unknown[]): unknown =>
   Reflect.apply(Reflect.get(client, method), client, args)
 
 test.each([

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals'
-import { type Client, decodeJson, decodeText, encodeJson, openClient } from '../src/internal.ts'
+import { type SnapshotClient, decodeJson, decodeText, encodeJson, openClient } from '../src/internal.ts'
 import { closing, collect, errorFrom, startCluster } from './opened.ts'
 
-async function connect(): Promise<Client> {
+async function connect(): Promise<SnapshotClient> {
   const client = openClient({ endpoints: (await startCluster(1)).endpoints })
   closing.push(() => client.close())
   return client

@@ -1,5 +1,5 @@
 /** Opens clients for the three MQTT services of a cluster. */
-import { type ClientDeps, type AnyClientOptions, type KvClient, openClient } from '@base-kv/client/internal'
+import { type ClientDeps, type ClientOptions, type SnapshotClient, openClient } from '@base-kv/client/internal'
 import { Inboxes } from './inboxes.ts'
 import { Retained } from './retained.ts'
 import { Routes } from './routes.ts'
@@ -19,9 +19,9 @@ export interface BrokerState {
  * Creates a client, which connects on first use.
  * @throws KvError BadConfig if an option is invalid
  */
-export function openBrokerState(options: Omit<AnyClientOptions, 'storeName'>, deps?: ClientDeps): BrokerState {
+export function openBrokerState(options: Omit<ClientOptions, 'storeName'>, deps?: ClientDeps): BrokerState {
   const wallMs = deps ? () => deps.clock.wallMs() : Date.now
-  const clients: KvClient[] = []
+  const clients: SnapshotClient[] = []
   const callerOf = (storeName: string): StateCaller => {
     const client = deps ? openClient({ ...options, storeName }, deps) : openClient({ ...options, storeName })
     clients.push(client)

@@ -5,7 +5,7 @@
 import { randomInt } from 'node:crypto'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import { clusterView } from '@base-kv/health'
 import type { Children } from './children.ts'
 import { type OurSystem, startOurs } from './our-cluster.ts'
@@ -81,10 +81,10 @@ export async function runScenario(scenario: BalanceScenario, balances: boolean, 
   return await scenario.measure(system, run.children, balances).finally(() => system.close())
 }
 
-const rangesOf = async (client: KvClient) => clusterView(await client.describe()).ranges
+const rangesOf = async (client: SnapshotClient) => clusterView(await client.describe()).ranges
 
 /** One range per first byte, with the leaders spread but not pinned. */
-async function preSplit(client: KvClient, count: number): Promise<void> {
+async function preSplit(client: SnapshotClient, count: number): Promise<void> {
   for (let i = 1; i < count; i++) await client.split({ key: Uint8Array.of(i) })
   await until('spread leaders', 60_000, async () => {
     const ranges = await rangesOf(client)
@@ -97,7 +97,7 @@ async function preSplit(client: KvClient, count: number): Promise<void> {
 }
 
 /** Sends up to 200 puts a second without waiting for replies. A failed put counts as infinitely slow. */
-async function putP99(client: KvClient, forMs = 5_000): Promise<number> {
+async function putP99(client: SnapshotClient, forMs = 5_000): Promise<number> {
   const puts: Promise<number>[] = []
   for (const endMs = performance.now() + forMs; performance.now() < endMs; await sleep(5)) {
     const startMs = performance.now()

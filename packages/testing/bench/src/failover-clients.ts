@@ -1,6 +1,6 @@
 /** The clients of the suite `failover`. Each records when its puts are acknowledged. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type CurrentClient, openClient } from '@base-kv/client/internal'
+import { type SnapshotClient, openClient } from '@base-kv/client/internal'
 import { Connection } from './load/connection.ts'
 import { keyOf, valueFor } from './load/data-set.ts'
 import { put } from './load/requests.ts'
@@ -100,7 +100,7 @@ export class SerialPuts extends OnePutInFlight {
 
 /** Uses base-kv's client library with its defaults. The library retries by itself, so a failed put fails the benchmark. */
 export class LibraryPuts extends OnePutInFlight {
-  readonly #client: CurrentClient
+  readonly #client: SnapshotClient
 
   constructor(endpoints: readonly string[], index: number) {
     super()

@@ -1,7 +1,7 @@
 /** Measures the start time and idle cost of three nodes with many idle ranges. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError, toKvError } from '@base-kv/base'
-import { type KvClient, openClient } from '@base-kv/client/internal'
+import { type SnapshotClient, openClient } from '@base-kv/client/internal'
 import type { OurSystem } from './our-cluster.ts'
 import { runs } from './process-stat.ts'
 import { measureIdle, type IdleRow } from './rest-suite.ts'
@@ -56,7 +56,7 @@ export async function measureIdleRanges(
 }
 
 /** Retries after an unknown outcome, which is safe because a split at an existing boundary is rejected. */
-async function splitAt(client: KvClient, key: Uint8Array): Promise<void> {
+async function splitAt(client: SnapshotClient, key: Uint8Array): Promise<void> {
   try {
     await client.split({ key })
   } catch (thrown) {
@@ -66,7 +66,7 @@ async function splitAt(client: KvClient, key: Uint8Array): Promise<void> {
   }
 }
 
-async function withClient<T>(system: OurSystem, work: (client: KvClient) => Promise<T>): Promise<T> {
+async function withClient<T>(system: OurSystem, work: (client: SnapshotClient) => Promise<T>): Promise<T> {
   const client = openClient({ endpoints: system.endpoints, timeoutMs: 60_000 })
   try {
     return await work(client)
@@ -81,7 +81,7 @@ async function timed(work: () => Promise<unknown>): Promise<number> {
   return performance.now() - sinceMs
 }
 
-const allLed = (client: KvClient, count: number, system: OurSystem): Promise<true> =>
+const allLed = (client: SnapshotClient, count: number, system: OurSystem): Promise<true> =>
   until('a leader of each range', START_WITHIN_MS, async () => {
     for (const node of system.nodes) node.check()
     const { nodes, ranges } = await client.describe({ timeoutMs: 30_000 })

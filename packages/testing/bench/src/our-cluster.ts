@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base'
 import { configPath, trialEnvironment, updateConfig, writeNodeConfig } from '@base-kv/cli'
-import { type KvClient, openClient } from '@base-kv/client/internal'
+import { type SnapshotClient, openClient } from '@base-kv/client/internal'
 import { loadLevelDb } from '@base-kv/storage'
 import type { Child, Children } from './children.ts'
 import { freePorts } from '@base-kv/test-kit'
@@ -18,7 +18,7 @@ const PLACEMENT_BALANCERS: readonly string[] = ['replica-count', 'range-leader']
 const START_WITHIN_MS = 90_000
 
 export interface OurSystem extends System {
-  readonly client: KvClient
+  readonly client: SnapshotClient
   /** `host:port` of each node's admin API. */
   readonly admins: readonly string[]
   /** `host:port` of the admin API of the node that leads. */

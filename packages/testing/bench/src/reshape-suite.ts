@@ -3,7 +3,7 @@
  * which the client retries.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type KvClient, openClient } from '@base-kv/client/internal'
+import { type SnapshotClient, openClient } from '@base-kv/client/internal'
 import { median } from './statistics.ts'
 
 export interface ReshapeResult {
@@ -81,7 +81,7 @@ const keyOf = (prefix: string, number: number, count: number): string =>
     .toString(16)
     .padStart(8, '0')}`
 
-async function fill(client: KvClient, prefix: string, count: number): Promise<void> {
+async function fill(client: SnapshotClient, prefix: string, count: number): Promise<void> {
   let next = 0
   const worker = async (): Promise<void> => {
     while (next < count) {
@@ -96,7 +96,7 @@ async function fill(client: KvClient, prefix: string, count: number): Promise<vo
   await Promise.all(Array.from({ length: BATCHES_AT_ONCE }, worker))
 }
 
-async function reshape(client: KvClient, prefix: string): Promise<ReshapeRound> {
+async function reshape(client: SnapshotClient, prefix: string): Promise<ReshapeRound> {
   const middle = `${prefix}80000000`
   const split = await watched(client, prefix, () => client.split({ key: middle }))
   const { left, rightId } = split.result
@@ -105,7 +105,7 @@ async function reshape(client: KvClient, prefix: string): Promise<ReshapeRound> 
 }
 
 /** Runs `call` with one sequential writer in each half. */
-async function watched<T>(client: KvClient, prefix: string, call: () => Promise<T>) {
+async function watched<T>(client: SnapshotClient, prefix: string, call: () => Promise<T>) {
   let running = true
   let putMs = 0
   const writer = async (key: string): Promise<void> => {

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import type { Children } from './children.ts'
 import type { BenchOptions } from './options.ts'
 import { type OurSystem, startOurs } from './our-cluster.ts'
@@ -44,7 +44,7 @@ export async function runBackupBench({ seconds }: BenchOptions, { say, signal }:
   return { startedAt: run.startedAt, machine: run.machine, backups, putsPerSecond: { before, during, after } }
 }
 
-async function spreadLeaders(client: KvClient): Promise<void> {
+async function spreadLeaders(client: SnapshotClient): Promise<void> {
   for (const key of PREFIXES.slice(1)) await client.split({ key, ...CALL })
   for (const key of PREFIXES) await client.put(key, '', CALL)
   const { ranges, nodes } = await client.describe()
@@ -55,7 +55,7 @@ async function spreadLeaders(client: KvClient): Promise<void> {
 }
 
 /** Writes incompressible values. */
-async function fill(client: KvClient, fromBytes: number, toBytes: number): Promise<void> {
+async function fill(client: SnapshotClient, fromBytes: number, toBytes: number): Promise<void> {
   let bytes = fromBytes
   await Promise.all(
     PREFIXES.map(async (prefix) => {
@@ -101,7 +101,7 @@ async function backUp(children: Children, { endpoints, nodes }: OurSystem) {
 }
 
 /** @returns the puts per second of closed-loop writers while `task` ran */
-async function writeDuring(client: KvClient, task: Promise<unknown>): Promise<number> {
+async function writeDuring(client: SnapshotClient, task: Promise<unknown>): Promise<number> {
   const value = randomBytes(256)
   const startedMs = performance.now()
   let isRunning = true

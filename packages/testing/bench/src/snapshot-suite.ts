@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError } from '@base-kv/base'
-import { type KvClient, openClient } from '@base-kv/client/internal'
+import { type SnapshotClient, openClient } from '@base-kv/client/internal'
 import { KEY_BYTES, keyAt } from './call-body.ts'
 import type { OurSystem } from './our-cluster.ts'
 import { cpuSeconds } from './process-stat.ts'
@@ -87,12 +87,12 @@ export async function measureSnapshot(
 }
 
 class SnapshotSuite {
-  readonly #client: KvClient
+  readonly #client: SnapshotClient
   readonly #mark: string
   readonly #say: (line: string) => void
   #keys = 0
 
-  constructor(client: KvClient, mark: string, say: (line: string) => void) {
+  constructor(client: SnapshotClient, mark: string, say: (line: string) => void) {
     this.#client = client
     this.#mark = mark
     this.#say = say

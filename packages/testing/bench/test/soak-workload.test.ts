@@ -1,6 +1,6 @@
 import assert from 'node:assert'
 import { expect, test } from '@jest/globals'
-import type { CurrentClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import { until } from '@base-kv/test-kit'
 import { keysWorkload } from '../src/soak/kv-workloads.ts'
 import { finishAll, STALL_MS, type Workload, WorkloadRunner } from '../src/soak/workload.ts'
@@ -36,7 +36,7 @@ test.each([
   ['stale', { revision: 1, value: Buffer.from('old') }],
 ])('the final check finds a %s key', async (_, entry) => {
   const client = { txn: async () => ({ revision: 2 }), getEntry: async () => entry }
-  const runner = start(keysWorkload(client as unknown as CurrentClient))
+  const runner = start(keysWorkload(client as unknown as SnapshotClient))
   runner.stop()
   await until('a failure', () => runner.failure() !== null)
   expect(runner.failure()).toBe('keys: an acknowledged write of a/key/0 was lost')

@@ -1,6 +1,5 @@
 /** Increments of one key: each is applied once, and none is lost. */
 import { KvError } from '@base-kv/base'
-import type { Client } from '@base-kv/client/internal'
 import type { Workload } from './workload.ts'
 
 /** @returns a step that several workers run concurrently */
@@ -12,7 +11,7 @@ export function sharedCounter({ client, key, check }: Workload): () => Promise<v
   return async () => {
     const earlier = highest
     started++
-    const value = await (client as Client).increment(name).catch((thrown: unknown) => {
+    const value = await client.increment(name).catch((thrown: unknown) => {
       if (thrown instanceof KvError && thrown.applied === 'no') started--
       throw thrown
     })

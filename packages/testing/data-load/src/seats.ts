@@ -1,5 +1,4 @@
 /** Transactions that read spans, which must see no phantoms, and that increment keys without reading them. */
-import type { CurrentClient } from '@base-kv/client/internal'
 import { text, type Workload } from './workload.ts'
 
 const SEATS = 1
@@ -9,7 +8,7 @@ export async function takeSeat({ client, random, letters, key, check }: Workload
   const prefixes = [key('seat/', letters.charAt(0)), key('seat/', letters.slice(-1))]
   const own = `${prefixes[random.below(prefixes.length)]}${worker}`
   const reverse = random.below(2) === 0
-  const taken = await (client as CurrentClient).transact(
+  const taken = await client.transact(
     async (tx) => {
       const keys: Uint8Array[] = []
       for (const prefix of prefixes) for await (const seat of tx.scan({ prefix, reverse })) keys.push(seat.key)
@@ -26,7 +25,7 @@ export async function takeSeat({ client, random, letters, key, check }: Workload
 export async function incrementPair({ client, random, letters, key, check }: Workload): Promise<void> {
   const keys = [key('pair', letters.charAt(0)), key('pair', letters.slice(-1))]
   const amount = 1 + random.below(100)
-  const { entries } = await (client as CurrentClient).txn({
+  const { entries } = await client.txn({
     writes: keys.map((one, index) => ({ increment: { key: one, delta: index === 0 ? amount : -amount } })),
     gets: keys,
   })
@@ -39,7 +38,7 @@ export async function readPair({ client, random, letters, key, check, sleep, pau
   const first = key('pair', letters.charAt(0))
   const second = key('pair', letters.slice(-1))
   const isScan = random.below(2) === 0
-  const sum = await (client as CurrentClient).transact(
+  const sum = await client.transact(
     async (tx) => {
       let total = Number(text(await tx.get(first)))
       await sleep(4 * pauseMs)

@@ -1,6 +1,5 @@
 /** Checks that a snapshot shows one instant: whole transactions, and writes in the order in which they were acknowledged. */
 import { toKvError } from '@base-kv/base'
-import type { CurrentClient } from '@base-kv/client/internal'
 import { ACCOUNT, parseAccount } from './bank.ts'
 import { text, type Workload } from './workload.ts'
 
@@ -16,7 +15,7 @@ export class SnapshotAudit {
   }
 
   async step(): Promise<void> {
-    const client = this.#load.client as CurrentClient
+    const client = this.#load.client
     await client.increment(this.#keys[0])
     this.#acknowledged = await client.increment(this.#keys[1])
   }
@@ -24,7 +23,7 @@ export class SnapshotAudit {
   async audit(): Promise<void> {
     const { client, random, letters, key, check, sleep, pauseMs } = this.#load
     const acknowledged = this.#acknowledged
-    await using snapshot = await (client as CurrentClient).snapshot()
+    await using snapshot = await client.snapshot()
     await sleep(random.below(4 * pauseMs))
     const values = new Map<string, Uint8Array>()
     try {

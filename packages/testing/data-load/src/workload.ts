@@ -1,5 +1,5 @@
 import type { Clock, Random } from '@base-kv/base'
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 
 export interface DataLoadOptions {
   /** Keeps the keys of concurrent loads apart. */
@@ -15,7 +15,7 @@ export interface DataLoadOptions {
 }
 
 export interface DataLoadDeps {
-  readonly client: KvClient
+  readonly client: SnapshotClient
   readonly clock: Clock
   readonly random: Random
   sleep(delayMs: number): Promise<void>

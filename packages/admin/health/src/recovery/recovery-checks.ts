@@ -1,5 +1,5 @@
 /**
- * Safety checks to run before `KvClient.recover`. The operator must confirm the lost stores, because one that returns
+ * Safety checks to run before `SnapshotClient.recover`. The operator must confirm the lost stores, because one that returns
  * without learning of the recovery can serve stale data.
  */
 import { KvError, shortRangeId } from '@base-kv/base'

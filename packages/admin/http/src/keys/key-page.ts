@@ -3,7 +3,7 @@ import { type Boundary, compareKeys, covers, keyAfter, KvError, lastKeyBefore, t
 import {
   checkScan,
   type Consistency,
-  type CurrentClient,
+  type SnapshotClient,
   type KeyValue,
   type ScanRange,
   snapshotCalls,
@@ -36,7 +36,7 @@ const rangeOf = ({ span: { start, end }, limit, keysOnly, reverse }: PageRequest
   metadata: true,
 })
 
-export const pageOfSnapshot = (client: CurrentClient, id: string, request: PageRequest): Promise<KeyPage> =>
+export const pageOfSnapshot = (client: SnapshotClient, id: string, request: PageRequest): Promise<KeyPage> =>
   collect(snapshotCalls(client).pages(id, checkScan(rangeOf(request))), request.limit)
 
 /**
@@ -44,7 +44,7 @@ export const pageOfSnapshot = (client: CurrentClient, id: string, request: PageR
  * @throws KvError
  */
 export async function readPage(
-  client: CurrentClient,
+  client: SnapshotClient,
   request: PageRequest,
   consistency: Consistency,
 ): Promise<KeyPage> {

@@ -3,7 +3,7 @@ import type { Static, TSchema } from '@sinclair/typebox'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { User } from '@base-kv/access'
 import type { KvError } from '@base-kv/base'
-import type { CurrentClient, KeyWriter } from '@base-kv/client/internal'
+import type { SnapshotClient, KeyWriter } from '@base-kv/client/internal'
 import type { KeyTraffic } from '../admin-node.ts'
 import type { EventIdsDeps } from './event-ids.ts'
 import type { ParameterName, Parameters } from './parameters.ts'
@@ -19,7 +19,7 @@ export interface KeyRequest<Body> {
    * @returns the client with which to execute the request
    * @throws KvError if the caller's grants do not allow it
    */
-  authorize(isAllowed: (user: User) => boolean, traffic?: KeyTraffic): CurrentClient
+  authorize(isAllowed: (user: User) => boolean, traffic?: KeyTraffic): SnapshotClient
   /** For a stream: calls `end` when the caller's token stops being valid, or the node stops. */
   onInterrupt(end: (reason: KvError) => void): void
   readonly valueSizes: ValueSizes

@@ -1,6 +1,6 @@
 /** Lists the keys of a span, page by page. */
 import { compareKeys, keyAfter, limits } from '@base-kv/base'
-import { checkScan, type CurrentClient, showText, snapshotCalls } from '@base-kv/client/internal'
+import { checkScan, type SnapshotClient, showText, snapshotCalls } from '@base-kv/client/internal'
 import { DEFAULT_STORE } from '../endpoint.ts'
 import { flag, integer, listOf, named, orNull, record, text } from '../schema.ts'
 import { readFolderPage, type Scanner } from './folder-page.ts'
@@ -81,7 +81,7 @@ export const listRoute = keyRoute({
   },
 })
 
-async function listFolders(client: CurrentClient, parameters: Parameters, request: PageRequest, after?: Uint8Array) {
+async function listFolders(client: SnapshotClient, parameters: Parameters, request: PageRequest, after?: Uint8Array) {
   const delimiter = parameters.bytes('delimiter')
   const hasSizes = parameters.flag('sizes')
   if (!delimiter?.length) throw badRequest('the delimiter is missing or empty', 'use delimiter=/')

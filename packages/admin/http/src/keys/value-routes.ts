@@ -3,7 +3,7 @@ import { Type } from '@sinclair/typebox'
 import { KvError, toKvError } from '@base-kv/base'
 import {
   type Consistency,
-  type CurrentClient,
+  type SnapshotClient,
   type KeyAt,
   type KeyValue,
   type KeyWriter,
@@ -128,7 +128,7 @@ export const valueRoutes = [
   }),
 ]
 
-function read(client: CurrentClient, key: Uint8Array, consistency: Consistency): Promise<KeyValue | undefined> {
+function read(client: SnapshotClient, key: Uint8Array, consistency: Consistency): Promise<KeyValue | undefined> {
   return client.getEntry(key, { consistency }).catch(async (thrown: unknown) => {
     const value = await (isLevel1(thrown) ? client.get(key, { consistency }) : Promise.reject(thrown))
     return value && { key, value }
@@ -143,7 +143,7 @@ const NO_REVISION = Number.MAX_SAFE_INTEGER
  * @throws KvError LeaseEnded if no revision is given and the key has no TTL
  */
 export async function atRevision(
-  client: CurrentClient,
+  client: SnapshotClient,
   key: Uint8Array,
   revision: number | undefined,
   mayBeRepeat: boolean,

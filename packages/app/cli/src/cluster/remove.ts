@@ -7,7 +7,7 @@ import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isRetryable, KvError, ProgressTimer, toKvError } from '@base-kv/base'
-import { type ClusterDescription, openClient, type KvClient, type WorkListener } from '@base-kv/client/internal'
+import { type ClusterDescription, openClient, type SnapshotClient, type WorkListener } from '@base-kv/client/internal'
 import {
   allMembers,
   type ClusterObservation,
@@ -139,7 +139,7 @@ interface Leaving {
   readonly movedWithinMs: number
 }
 
-async function emptyStore(client: KvClient, leaving: Leaving, say: (text: string) => void): Promise<void> {
+async function emptyStore(client: SnapshotClient, leaving: Leaving, say: (text: string) => void): Promise<void> {
   const { folder, name, storeName, movedWithinMs } = leaving
   let certainMs = performance.now()
   let why = ''
@@ -200,7 +200,7 @@ async function markLeaving(node: ClusterNode, storeName: string): Promise<void> 
 
 /** @returns the error message, or an empty string on success */
 async function execute(
-  client: KvClient,
+  client: SnapshotClient,
   { rangeId, voters, learners }: ReplicaMove,
   progress: WorkListener,
 ): Promise<string> {

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { buffer } from 'node:stream/consumers'
 import { KvError, toKvError } from '@base-kv/base'
-import { type Consistency, type CurrentClient, type KeyAt, type KvClient, showText } from '@base-kv/client/internal'
+import { type Consistency, type SnapshotClient, type KeyAt, showText } from '@base-kv/client/internal'
 import { type ClientFlags, withClient } from '../client-options.ts'
 import { whole } from '../command.ts'
 import { escapeText } from '../output/escape.ts'
@@ -135,7 +135,7 @@ export async function renew(
   await print(format, done)
 }
 
-async function currentLease(client: KvClient, key: string, flags: LiteralFlag): Promise<KeyAt> {
+async function currentLease(client: SnapshotClient, key: string, flags: LiteralFlag): Promise<KeyAt> {
   const entry = await reading(() => client.getEntry(bytesOf(key, flags)))
   if (entry?.lease) {
     throw new KvError('LeaseEnded', `key "${key}" has a lease instead of a TTL`, {
@@ -239,7 +239,7 @@ export async function cas(key: string, flags: CasFlags): Promise<number> {
 }
 
 /** Exit code 3 means an absent key or another value, so an unknown service is reported as a usage error. */
-export async function withKeys<T>(flags: ClientFlags, work: (client: CurrentClient) => Promise<T>): Promise<T> {
+export async function withKeys<T>(flags: ClientFlags, work: (client: SnapshotClient) => Promise<T>): Promise<T> {
   try {
     return await withClient(flags, work)
   } catch (thrown) {

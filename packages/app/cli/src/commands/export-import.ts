@@ -1,7 +1,7 @@
 /** `export` and `import`: keys are streamed in both directions. The formats that `import` reads are in ../import/. */
 import { randomBytes } from 'node:crypto'
 import { KvError, limits, toKvError } from '@base-kv/base'
-import { type Entry, type KeyValue, type KvClient, type ScanRange } from '@base-kv/client/internal'
+import { type Entry, type KeyValue, type SnapshotClient, type ScanRange } from '@base-kv/client/internal'
 import type { ClientFlags } from '../client-options.ts'
 import { openInput } from '../import/input.ts'
 import { atPlace, type ImportRecord, type ReadFlags } from '../import/record.ts'
@@ -54,7 +54,7 @@ export async function exportKeys(flags: ClientFlags & SpanFlags & { readonly sna
  * `asOfMs` is the time from which the TTLs of a page count. In a snapshot, they all count from its instant.
  */
 async function* pagesOf(
-  client: KvClient,
+  client: SnapshotClient,
   range: ScanRange,
   snapshot: boolean,
 ): AsyncGenerator<{ page: KeyValue[]; asOfMs: number }> {
@@ -76,7 +76,7 @@ async function* pagesOf(
  * A lease cannot move to another cluster, so a leased key is exported with the time that its lease has left.
  * @returns the TTL of each key; null if the user may not read its lease
  */
-function ttlsOf(client: KvClient, page: readonly KeyValue[]): Promise<(number | null | undefined)[]> {
+function ttlsOf(client: SnapshotClient, page: readonly KeyValue[]): Promise<(number | null | undefined)[]> {
   const leases = new Map<string, Promise<Entry | null | undefined>>()
   return Promise.all(
     page.map(async ({ ttlMs, lease }) => {
@@ -149,7 +149,7 @@ export async function importKeys(
 }
 
 /** The leader validates a compare-and-set like a put, and one that expects a random value writes nothing. */
-async function checkWithCluster(client: KvClient, { place, key, value, ttlMs }: ImportRecord): Promise<void> {
+async function checkWithCluster(client: SnapshotClient, { place, key, value, ttlMs }: ImportRecord): Promise<void> {
   try {
     await client.compareAndSet(key, { expect: randomBytes(32), value }, { ttlMs })
   } catch (thrown) {
@@ -159,7 +159,7 @@ async function checkWithCluster(client: KvClient, { place, key, value, ttlMs }: 
 }
 
 async function writeChunk(
-  client: KvClient,
+  client: SnapshotClient,
   chunk: readonly ImportRecord[],
   {
     ifAbsent,

@@ -3,7 +3,7 @@ import { compareKeys, KvError, receivedReason, showBytes, toKvError } from '@bas
 import {
   chosenPair,
   chosenRange,
-  type KvClient,
+  type SnapshotClient,
   parseBytes,
   type RangeSelector,
   type WorkListener,
@@ -96,10 +96,10 @@ export async function merge(flags: ClientFlags & { key?: string; left?: string; 
  * of the range, because the copy may first have to wait for others.
  */
 async function copying(
-  client: KvClient,
+  client: SnapshotClient,
   rangeId: string,
   flags: ClientFlags,
-  change: (client: KvClient, options: { timeoutMs?: number } & WorkListener) => Promise<Range>,
+  change: (client: SnapshotClient, options: { timeoutMs?: number } & WorkListener) => Promise<Range>,
 ): Promise<Range> {
   const timeoutMs = parseDuration(flags.timeout)
   if (!flags.isTimeoutDefault) return change(client, { timeoutMs, ...showProgress() })
@@ -111,7 +111,7 @@ async function copying(
 
 /** Prints the changed range, with the version from the reply and the leader that the nodes report now. */
 export async function printRange(
-  client: KvClient,
+  client: SnapshotClient,
   format: ReturnType<typeof parseFormat>,
   range: Range,
   rightId?: string,

@@ -1,7 +1,7 @@
 /** range recover: shows what may be lost, and requires the operator to name the stores that must never rejoin. */
 import { createInterface } from 'node:readline/promises'
 import { forService, KvError, shortRangeId } from '@base-kv/base'
-import { chosenRange, type KvClient } from '@base-kv/client/internal'
+import { chosenRange, type SnapshotClient } from '@base-kv/client/internal'
 import {
   clusterView,
   confirmLost,
@@ -60,7 +60,7 @@ export async function recover(given: RecoverFlags): Promise<void> {
 }
 
 /** Recovers every range without a quorum whose most recent replica is on `survivor`, after a single confirmation. */
-async function recoverAll(client: KvClient, flags: Omit<RecoverFlags, 'node'>, survivor: string): Promise<void> {
+async function recoverAll(client: SnapshotClient, flags: Omit<RecoverFlags, 'node'>, survivor: string): Promise<void> {
   const { lost } = flags
   const format = parseFormat(flags.output)
   const description = await client.describe()

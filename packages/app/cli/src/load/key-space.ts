@@ -3,7 +3,7 @@
  * range gets a copy of the prefix after its start key, and those start keys are recorded under the prefix itself.
  */
 import { compareKeys, inParallel, KvError, prefixEnd } from '@base-kv/base'
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 
 /** Marks a prefix as belonging to this command. It sorts before the other keys. */
 const MARKER = '.base-kv-load'
@@ -27,7 +27,7 @@ export const keyAt = (prefixes: readonly Uint8Array[], index: number, keys: numb
   join(prefixes[Math.floor((index * prefixes.length) / keys)] as Uint8Array, String(index).padStart(9, '0'))
 
 /** @throws KvError BadRequest if the prefix holds keys that this command did not create */
-async function checkPrefix(client: KvClient, prefix: string): Promise<void> {
+async function checkPrefix(client: SnapshotClient, prefix: string): Promise<void> {
   if (await client.get(prefix + MARKER)) return
   for await (const { key } of client.scan({ prefix, keysOnly: true, limit: 1 })) {
     // Another run may have just claimed the prefix.
@@ -36,7 +36,7 @@ async function checkPrefix(client: KvClient, prefix: string): Promise<void> {
   }
 }
 
-export async function claimPrefix(client: KvClient, prefix: string): Promise<void> {
+export async function claimPrefix(client: SnapshotClient, prefix: string): Promise<void> {
   await checkPrefix(client, prefix)
   await client.put(prefix + MARKER, '')
 }
@@ -46,7 +46,7 @@ export async function claimPrefix(client: KvClient, prefix: string): Promise<voi
  * and watches do not meet the keys. Skips ranges that are unavailable or that the caller may not use.
  * @returns the prefix and its copies, in key order
  */
-export async function spreadPrefix(client: KvClient, prefix: string): Promise<Uint8Array[]> {
+export async function spreadPrefix(client: SnapshotClient, prefix: string): Promise<Uint8Array[]> {
   const own = Buffer.from(prefix)
   const spans = (await preSplitSpans(client)).filter(({ start, end }) => !isWithin(own, start, end))
   const step = Math.ceil(spans.length / RANGES_MAX)
@@ -78,7 +78,7 @@ export async function spreadPrefix(client: KvClient, prefix: string): Promise<Ui
  * Deletes only keys of the generated form, and the marker last.
  * @returns their number
  */
-export async function cleanPrefix(client: KvClient, prefix: string): Promise<number> {
+export async function cleanPrefix(client: SnapshotClient, prefix: string): Promise<number> {
   await checkPrefix(client, prefix)
   let deleted = 0
   const deleteUnder = async (one: Buffer): Promise<void> => {
@@ -97,7 +97,7 @@ export async function cleanPrefix(client: KvClient, prefix: string): Promise<num
   return deleted
 }
 
-async function recordedStarts(client: KvClient, prefix: string): Promise<string[]> {
+async function recordedStarts(client: SnapshotClient, prefix: string): Promise<string[]> {
   const head = Buffer.from(prefix + RECORD)
   const starts: string[] = []
   for await (const { key } of client.scan({ prefix: head, keysOnly: true })) {
@@ -111,7 +111,7 @@ async function recordedStarts(client: KvClient, prefix: string): Promise<string[
  * The spans between the split keys of `cluster up --ranges`, which have two or three bytes and cover all byte values.
  * None if all such keys are ASCII: an application has chosen them.
  */
-async function preSplitSpans(client: KvClient): Promise<Span[]> {
+async function preSplitSpans(client: SnapshotClient): Promise<Span[]> {
   const { ranges = [] } = (await client.describe().catch(ignoreKvError)) ?? {}
   const splitKeys = ranges
     .map(({ boundary }) => Buffer.from(boundary.start ?? []))
@@ -127,7 +127,7 @@ function ignoreKvError(thrown: unknown): undefined {
 const isWithin = (key: Uint8Array, start: Uint8Array, end: Uint8Array | undefined): boolean =>
   compareKeys(start, key) <= 0 && (!end || compareKeys(key, end) < 0)
 
-async function isEmpty(client: KvClient, { start, end }: Span): Promise<boolean> {
+async function isEmpty(client: SnapshotClient, { start, end }: Span): Promise<boolean> {
   for await (const _ of client.scan({ start, ...(end && { end }), keysOnly: true, limit: 1 })) return false
   return true
 }

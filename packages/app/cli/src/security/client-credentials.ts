@@ -1,7 +1,7 @@
 /** The CLI's credentials, from flags or else from the environment. */
 import { readFile, stat } from 'node:fs/promises'
 import { KvError } from '@base-kv/base'
-import type { AnyClientOptions } from '@base-kv/client/internal'
+import type { ClientOptions } from '@base-kv/client/internal'
 
 export interface CredentialFlags {
   readonly tlsCa?: string
@@ -11,7 +11,7 @@ export interface CredentialFlags {
   readonly tokenFile?: string
 }
 
-export async function clientCredentials(flags: CredentialFlags): Promise<Pick<AnyClientOptions, 'tls' | 'token'>> {
+export async function clientCredentials(flags: CredentialFlags): Promise<Pick<ClientOptions, 'tls' | 'token'>> {
   const { env } = process
   const ca = flags.tlsCa ?? env.BASE_KV_TLS_CA
   const cert = flags.tlsCert ?? env.BASE_KV_TLS_CERT
@@ -34,7 +34,7 @@ export const passphraseFileOf = (flags: CredentialFlags): string | undefined =>
   flags.tlsPassphraseFile ?? (process.env.BASE_KV_TLS_PASSPHRASE_FILE || undefined)
 
 /** A JSON Web Token expires, so a command that runs for long follows its file. A pipe can be read only once. */
-async function followToken(file: string): Promise<AnyClientOptions['token']> {
+async function followToken(file: string): Promise<ClientOptions['token']> {
   const token = await readToken(file)
   return token.includes('.') && (await stat(file)).isFile() ? () => readToken(file) : token
 }

@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError } from '@base-kv/base'
-import { type KvClient, openClient } from '@base-kv/client/internal'
+import { type SnapshotClient, openClient } from '@base-kv/client/internal'
 import { loadNodeConfig } from '@base-kv/daemon'
 import type { ClusterView } from '@base-kv/health'
 import { callAdmin } from '../call-admin.ts'
@@ -81,7 +81,7 @@ export async function tour(options: TourOptions, say: Say): Promise<number> {
   }
 }
 
-async function writeKeys(client: KvClient, count: number, say: Say): Promise<Map<string, string>> {
+async function writeKeys(client: SnapshotClient, count: number, say: Say): Promise<Map<string, string>> {
   say(`2. Writing ${count} keys …\n`)
   const begun = performance.now()
   const keys = new Map(Array.from({ length: count }, (_, i) => [`tour/${String(i).padStart(6, '0')}`, `value of ${i}`]))
@@ -124,7 +124,7 @@ function isSteady(view: ClusterView): boolean {
   return view.nodes.length === NODES && !isYoung && range?.leader != null && range.votersUp === NODES
 }
 
-async function readBack(client: KvClient, expected: ReadonlyMap<string, string>, say: Say): Promise<number> {
+async function readBack(client: SnapshotClient, expected: ReadonlyMap<string, string>, say: Say): Promise<number> {
   const found = new Map<string, string>()
   for await (const { key, value } of client.scan()) {
     found.set(Buffer.from(key).toString(), Buffer.from(value).toString())

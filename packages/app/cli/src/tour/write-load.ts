@@ -1,7 +1,7 @@
 /** Writers that never stop: each writes one key after another, and remembers which were acknowledged. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { toKvError } from '@base-kv/base'
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 
 export interface WriteLoad {
   /** Key → value, of writes that were acknowledged: all of it must be there in the end. */
@@ -22,7 +22,7 @@ const WRITERS = 8
 const PAUSE_MS = 8
 const CALL_TIMEOUT_MS = 10_000
 
-export function startWriteLoad(client: KvClient): WriteLoad {
+export function startWriteLoad(client: SnapshotClient): WriteLoad {
   const acknowledged = new Map<string, string>()
   const unknown = new Set<string>()
   let lastAckMs = performance.now()

@@ -1,12 +1,6 @@
 /** Implements the admin API's view of this node and, through gossip, of the cluster. */
 import { type HostId, KvError, storeId } from '@base-kv/base'
-import {
-  type ClientDeps,
-  type CurrentClient,
-  type KeyWriter,
-  type KvClient,
-  openClient,
-} from '@base-kv/client/internal'
+import { type ClientDeps, type SnapshotClient, type KeyWriter, openClient } from '@base-kv/client/internal'
 import type { History } from '@base-kv/history'
 import type { AdminNode, CursorBases, KeyTraffic, MqttOverview } from '@base-kv/http'
 import { KV_STORE } from '@base-kv/kv-store'
@@ -57,7 +51,7 @@ export class AdminView implements AdminNode {
   readonly cursorBases: CursorBases
   readonly #options: AdminViewOptions
   readonly #clientDeps: ClientDeps
-  readonly #clients = new Map<string, KvClient>()
+  readonly #clients = new Map<string, SnapshotClient>()
   /** Services that this node has joined. An entry stays even if the service's other stores fail later. */
   readonly #joined = new Set<string>()
   readonly #keys: KeyClients
@@ -146,7 +140,7 @@ export class AdminView implements AdminNode {
   }
 
   /** The caller must have checked that the service exists. */
-  client(service: string): KvClient {
+  client(service: string): SnapshotClient {
     const known = this.#clients.get(service)
     if (known) return known
     const endpoints = [this.#options.address]
@@ -156,7 +150,7 @@ export class AdminView implements AdminNode {
   }
 
   /** Each HTTP request for keys calls this once. */
-  keys(traffic: KeyTraffic = 'small'): CurrentClient {
+  keys(traffic: KeyTraffic = 'small'): SnapshotClient {
     // The node is still starting, and a prompt refusal lets a proxy try another.
     if (this.serving?.stores.has(KV_STORE) && this.serving.overlay.awaitsFormerPeers) {
       throw new KvError('TryLater', 'this node is empty, and waits a few seconds for an existing cluster', {

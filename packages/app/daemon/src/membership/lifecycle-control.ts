@@ -1,6 +1,6 @@
 /** Drain, decommission, can-stop and recovery, for any node of the cluster, and the acceptance of a smaller cluster. */
 import { KvError, toKvError } from '@base-kv/base'
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import {
   allMembers,
   assessHealth,
@@ -62,7 +62,7 @@ interface LifecycleControlDeps {
   readonly overlay: Overlay
   readonly roster: Roster
   readonly monitor: HealthMonitor
-  openClient(service: string, endpoints: readonly string[]): KvClient
+  openClient(service: string, endpoints: readonly string[]): SnapshotClient
 }
 
 export class LifecycleControl implements Lifecycle {
@@ -286,7 +286,7 @@ export class LifecycleControl implements Lifecycle {
   /** Has every node test its disk and links, because a safety check must not rely on gossip that may be seconds old. */
   async #observeFor(nodes: readonly string[]): Promise<{ observation: ClusterObservation; connected: string[] }> {
     for (const node of nodes) this.#requireKnown(node)
-    const describe = (client: KvClient) =>
+    const describe = (client: SnapshotClient) =>
       client.describe({ probeMs: PROBE_MS, timeoutMs: PROBE_MS + DESCRIBE_MS }).catch((thrown: unknown) => {
         if (isOutage(toKvError(thrown))) return { nodes: [], ranges: [] }
         throw thrown
@@ -320,7 +320,7 @@ export class LifecycleControl implements Lifecycle {
   }
 
   /** Opens one client for each service that has a reachable store. */
-  async #withClients<T>(work: (clients: readonly KvClient[]) => Promise<T>): Promise<T> {
+  async #withClients<T>(work: (clients: readonly SnapshotClient[]) => Promise<T>): Promise<T> {
     const reachable = allMembers({ stores: this.#deps.monitor.observe().stores, members: [] })
     const clients = [...new Set(reachable.map(({ service }) => service))].map((name) =>
       this.#deps.openClient(

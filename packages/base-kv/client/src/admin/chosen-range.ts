@@ -1,11 +1,10 @@
 /** Resolves a range given by ID or by key. */
 import { compareEnds, compareStarts, findRangeId, isShortRangeId, KvError, shortRangeId } from '@base-kv/base'
 import { parseBytes } from '../bytes-text.ts'
-import type { KvClient } from '../client-calls.ts'
+import type { SnapshotClient } from '../client-calls.ts'
 import { routeAt, unserved } from '../routing/route-at.ts'
 
-/** Only `describe` is required, so that a stand-in for the client of an earlier release fits. */
-export type DescribingClient = Pick<KvClient, 'describe'> & Partial<KvClient>
+type DescribingClient = Pick<SnapshotClient, 'describe'>
 
 export interface RangeSelector {
   /** A full or short range ID. */

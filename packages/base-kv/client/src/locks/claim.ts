@@ -11,7 +11,7 @@ import type { KeyAt } from '../keys/entry.ts'
 import type { Operation } from '../routing/operation.ts'
 import type { Bytes, CallOptions } from '../options.ts'
 import type { Router } from '../routing/router.ts'
-import { encodeTxn, type Transaction, type TxnEncoding, type TxnResult } from '../transactions/txn.ts'
+import { encodeTxn, type AnyTransaction, type TxnEncoding, type TxnResult } from '../transactions/txn.ts'
 
 export interface ClaimOptions {
   readonly key: Uint8Array
@@ -24,7 +24,7 @@ export interface ClaimOptions {
 
 export interface ClaimDeps {
   readonly client: { renew(key: KeyAt, options?: CallOptions): Promise<boolean> }
-  txn(transaction: Transaction, options: CallOptions, encoding: TxnEncoding): Promise<TxnResult>
+  txn(transaction: AnyTransaction, options: CallOptions, encoding: TxnEncoding): Promise<TxnResult>
   readonly router: Router
   readonly clock: Clock
   readonly timers: Timers
@@ -95,7 +95,7 @@ export class Claim {
     if (!this.#operation?.isInDoubt) return
     const { key } = this.#options
     // The write is never applied. It only makes the range consult and extend its request table.
-    const failing: Transaction = { checks: [{ key, relation: '<', revision: 0 }], writes: [{ delete: { key } }] }
+    const failing: AnyTransaction = { checks: [{ key, relation: '<', revision: 0 }], writes: [{ delete: { key } }] }
     await this.#send(failing, {}, this.#deps.router.settings.timeoutMs, signal)
   }
 
@@ -110,7 +110,7 @@ export class Claim {
   }
 
   async #send(
-    transaction: Transaction,
+    transaction: AnyTransaction,
     encoding: TxnEncoding,
     timeoutMs: number,
     signal: AbortSignal | undefined,

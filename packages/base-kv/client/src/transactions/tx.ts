@@ -3,7 +3,6 @@ import { type KvError, limits } from '@base-kv/base'
 import { checkFields, checkObject } from '../arguments/check-arguments.ts'
 import type { Entry } from '../keys/entry.ts'
 import type { IncrementOptions } from '../keys/increment.ts'
-import type { Omissible } from '../omissible.ts'
 import type { Bytes, Lifetime } from '../options.ts'
 import { badRequest, checkedKey, checkedValue, type IncrementOp, ownBytes, type ValueLimit } from '../keys/request.ts'
 import { checkScan, isEmptySpan, type KeySpan, type KeyValue, type ScanRange } from '../keys/scan.ts'
@@ -15,46 +14,32 @@ import { TxWrites } from './tx-writes.ts'
 import { incrementToWire, type SpanCheck, tooManySpanKeys, type TxnCheck, type TxnWrite } from './txn.ts'
 import { encodeJson, jsonOf } from '../values.ts'
 
-interface FirstTxCalls {
+/** One attempt, as `transact` passes it to its function. Writes are buffered until the function returns. */
+export interface SpanTx {
   /** Sees this attempt's own writes, and returns the same value each time. */
   get(key: Bytes): Promise<Uint8Array | undefined>
   put(key: Bytes, value: Bytes, lifetime?: Lifetime): void
   delete(key: Bytes): void
-}
-
-/** A namespace for the same reason as `laterCalls` in client-calls.ts. */
-declare namespace laterTxCalls {
   /**
    * Like the client's, and sees the writes that this attempt has made so far. The commit fails if a key was added, changed
    * or removed in the part that was read: up to the last key returned, or the whole span if the scan reached its end.
    */
-  function scan(range?: ScanRange): AsyncIterable<KeyValue>
+  scan(range?: ScanRange): AsyncIterable<KeyValue>
   /** Counts the keys that `scan` would return, and conflicts as it does. */
-  function count(span?: KeySpan): Promise<number>
+  count(span?: KeySpan): Promise<number>
   /** Like the client's. It conflicts with no other write, unless this attempt also reads the key. */
-  function increment(key: Bytes, delta?: number, options?: Pick<IncrementOptions, 'ttlMs'>): void
+  increment(key: Bytes, delta?: number, options?: Pick<IncrementOptions, 'ttlMs'>): void
   /**
    * Like `get`, parsed as JSON. The result is not checked against `T`.
    * @throws KvError BadRequest if it is not JSON
    */
-  function getJson<T = unknown>(key: Bytes): Promise<T | undefined>
+  getJson<T = unknown>(key: Bytes): Promise<T | undefined>
   /**
    * Like `put`, serialized with `JSON.stringify`.
    * @throws KvError BadRequest if the value has no JSON form
    */
-  function putJson(key: Bytes, value: unknown, lifetime?: Lifetime): void
+  putJson(key: Bytes, value: unknown, lifetime?: Lifetime): void
 }
-
-type LaterTxCalls = typeof laterTxCalls
-
-/** One attempt, as `transact` passes it to its function. Writes are buffered until the function returns. */
-export interface SpanTx extends FirstTxCalls, LaterTxCalls {}
-
-/**
- * The calls that an implementation for release 0.2.0 has.
- * @deprecated Use `SpanTx`. On this type, later calls are not checked.
- */
-export interface Tx extends FirstTxCalls, Omissible<LaterTxCalls> {}
 
 export interface AttemptDeps {
   readonly source: TxSource

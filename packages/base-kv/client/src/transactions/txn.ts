@@ -27,17 +27,6 @@ export type TxnWrite =
   | { readonly put: { readonly key: Bytes; readonly value: Bytes } & Lifetime }
   | { readonly delete: { readonly key: Bytes } }
 
-/** @deprecated Use `AnyTransaction`, which also has span checks and increments. */
-export interface Transaction {
-  readonly checks?: readonly TxnCheck[]
-  /** Applied if all checks hold. The last write of a key wins. */
-  readonly writes?: readonly TxnWrite[]
-  /** Applied if a check fails. */
-  readonly otherwise?: readonly TxnWrite[]
-  /** Keys to read before the writes. */
-  readonly gets?: readonly Bytes[]
-}
-
 /** Holds if the span has exactly these keys, at these revisions. */
 export interface SpanCheck extends KeySpan {
   /** The items of a scan with `metadata`, or objects like them. */
@@ -45,12 +34,14 @@ export interface SpanCheck extends KeySpan {
 }
 
 /** The argument of `txn`. */
-export interface AnyTransaction extends Pick<Transaction, 'gets'> {
+export interface AnyTransaction {
   readonly checks?: readonly (TxnCheck | SpanCheck)[]
   /** Applied in order if all checks hold. */
   readonly writes?: readonly (TxnWrite | IncrementOp)[]
   /** Applied if a check fails. */
   readonly otherwise?: readonly (TxnWrite | IncrementOp)[]
+  /** Keys to read before the writes. */
+  readonly gets?: readonly Bytes[]
 }
 
 export interface RenewOptions extends CallOptions {

@@ -1,6 +1,6 @@
 /** A closed loop of gets and puts through the client library. It keeps running while the cluster changes. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type KvClient, openClient } from '@base-kv/client/internal'
+import { type SnapshotClient, openClient } from '@base-kv/client/internal'
 import type { Child } from '../children.ts'
 import { isValueFor, keyOf, uniform, valueFor } from '../load/data-set.ts'
 import { cpuSeconds } from '../process-stat.ts'
@@ -21,7 +21,7 @@ export interface Sample {
 const PAUSE_AFTER_ERROR_MS = 50
 
 export class MixedLoad implements AsyncDisposable {
-  readonly #client: KvClient
+  readonly #client: SnapshotClient
   readonly #keys: number
   readonly #writeShare: number
   readonly #workers: Promise<void>[] = []

@@ -1,12 +1,12 @@
 /** Lock handovers and a shared counter. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 
 /** Lets all waiters join the queue before the measurement begins. */
 const QUEUEING_MS = 1_000
 
 /** The mean time from one holder to the next, while `waiters` others stay queued: each holder queues again at once. */
-export async function handoverMs(client: KvClient, waiters: number, seconds: number): Promise<number> {
+export async function handoverMs(client: SnapshotClient, waiters: number, seconds: number): Promise<number> {
   const key = `lock-${waiters}`
   const first = await client.lock(key)
   const state = { handovers: 0, isRunning: true }

@@ -1,6 +1,6 @@
 /** The suite `data`: what revisions, cross-range transactions, snapshots, watches, locks and counters cost, as ratios within one run. */
 import { join } from 'node:path'
-import { type KvClient, openClient } from '@base-kv/client/internal'
+import { type SnapshotClient, openClient } from '@base-kv/client/internal'
 import { startEtcd } from '../etcd-cluster.ts'
 import { fill, runLoad } from '../load/generator.ts'
 import { keyOf, splitKeys, uniform } from '../load/data-set.ts'
@@ -137,7 +137,7 @@ export async function runDataBench(
 }
 
 /** Leaves 'a' and 'z' in ranges with different leaders. */
-async function splitAcrossNodes(client: KvClient): Promise<void> {
+async function splitAcrossNodes(client: SnapshotClient): Promise<void> {
   const { rightId } = await client.split({ key: 'm' })
   await client.put('z', 'v')
   const { nodes, ranges } = await client.describe()

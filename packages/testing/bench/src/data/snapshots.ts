@@ -1,6 +1,6 @@
 /** Snapshots beside plain scans and writers, and two groups of writers on one hot key. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { CurrentClient, KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 
 export const SNAPSHOT_KEYS = 100_000
 export const SNAPSHOT_RANGES = 8
@@ -8,7 +8,7 @@ export const SNAPSHOTS_PER_SECOND = 10
 const GROUP_WORKERS = 24
 
 /** The mean time to read every key. */
-export async function fullScanMs(client: KvClient, snapshot: boolean, seconds: number): Promise<number> {
+export async function fullScanMs(client: SnapshotClient, snapshot: boolean, seconds: number): Promise<number> {
   const startMs = performance.now()
   let scans = 0
   for (; performance.now() - startMs < seconds * 1_000; scans++) {
@@ -20,7 +20,7 @@ export async function fullScanMs(client: KvClient, snapshot: boolean, seconds: n
 }
 
 /** Runs `work` while snapshots of all keys are opened at a fixed rate. Each reads 100 keys and is closed. */
-export async function besideSnapshots<T>(client: CurrentClient, work: () => Promise<T>): Promise<T> {
+export async function besideSnapshots<T>(client: SnapshotClient, work: () => Promise<T>): Promise<T> {
   const read = async (): Promise<void> => {
     await using snapshot = await client.snapshot()
     for await (const _ of snapshot.scanPages({ limit: 100 }));
@@ -42,7 +42,7 @@ export async function besideSnapshots<T>(client: CurrentClient, work: () => Prom
  * @returns the batches per second of each group
  */
 export async function hotKeyRates(
-  groups: readonly { readonly client: KvClient; readonly prefix: string }[],
+  groups: readonly { readonly client: SnapshotClient; readonly prefix: string }[],
   hotKey: string,
   seconds: number,
 ): Promise<number[]> {

@@ -1,6 +1,6 @@
 /** The suite `transactions`: what scans and turns in `transact`, and gets of a snapshot, cost, as ratios within one run. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type CurrentClient, openClient, type SpanTx } from '@base-kv/client/internal'
+import { type SnapshotClient, openClient, type SpanTx } from '@base-kv/client/internal'
 import type { BenchOptions } from '../options.ts'
 import { startOurs } from '../our-cluster.ts'
 import type { BenchDeps } from '../run-bench.ts'
@@ -75,7 +75,7 @@ export async function runTransactionsBench(
   for (let at = 0; at < keys.length; at += 1_000)
     await client.batch(keys.slice(at, at + 1_000).map((key) => ({ put: { key, value: VALUE } })))
   await using snapshot = await client.snapshot({ prefix: 'user/' }, { maxAgeMs: 3_600_000 })
-  const gets = (source: Pick<CurrentClient, 'get'>) => async () =>
+  const gets = (source: Pick<SnapshotClient, 'get'>) => async () =>
     (await microsPerCall([source], seconds, (one) => Promise.all(keys.map((key) => one.get(key))))) / keys.length
   for (const source of [snapshot, client]) await gets(source)()
   await compare('snapshot get against plain, 8,000 at once (µs per call)', 1.43, gets(snapshot), gets(client))
@@ -85,7 +85,7 @@ export async function runTransactionsBench(
 }
 
 /** By caller. Each one's function takes 2 ms longer than that of the one before. */
-function hotKeyCommits(client: CurrentClient, seconds: number): Promise<number[]> {
+function hotKeyCommits(client: SnapshotClient, seconds: number): Promise<number[]> {
   const endMs = performance.now() + seconds * 1_000
   return Promise.all(
     upTo(CALLERS).map(async (caller) => {

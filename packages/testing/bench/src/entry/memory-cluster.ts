@@ -21,7 +21,7 @@ export interface MemoryCluster {
   readonly nodes: readonly Daemon.RunningNode[]
   /** A client's channel to each node. */
   readonly channels: readonly Rpc.RpcChannel[]
-  readonly client: Client.KvClient
+  readonly client: Client.SnapshotClient
   /** The nodes' counters since their start. */
   work(): Work
 }

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert'
 import { randomBytes } from 'node:crypto'
-import type { CurrentClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import { finishAll, STALL_MS, type Workload } from './workload.ts'
 
 /** The first letters of the keys. Each begins in a range of its own. */
@@ -20,7 +20,7 @@ const keyOf = (kind: string, index: number): string => `${LETTERS[index % LETTER
 const numberOf = (value: Uint8Array | undefined): number => Number(Buffer.from(value ?? []).toString())
 
 /** Overwrites a fixed set of keys, and reads each value back just before it is replaced. */
-export function keysWorkload(client: CurrentClient): Workload {
+export function keysWorkload(client: SnapshotClient): Workload {
   const acknowledged = new Map<string, { readonly value: Buffer; readonly revision: number }>()
   let next = 0
   async function check(key: string): Promise<void> {
@@ -50,7 +50,7 @@ export function keysWorkload(client: CurrentClient): Workload {
 }
 
 /** Writes keys that must exist until their TTL ends, and be gone a minute later. */
-function ttlWorkload(client: CurrentClient): Workload {
+function ttlWorkload(client: SnapshotClient): Workload {
   const written: { readonly key: string; readonly goneMs: number }[] = []
   let next = 0
   return {
@@ -69,7 +69,7 @@ function ttlWorkload(client: CurrentClient): Workload {
 }
 
 /** Increments a counter and waits for the event, on one watch that lasts the whole run. Short watches come and go beside it. */
-function watchWorkload(client: CurrentClient, signal: AbortSignal): Workload {
+function watchWorkload(client: SnapshotClient, signal: AbortSignal): Workload {
   const key = keyOf('watched', 1)
   const options = { signal, onStatus() {} }
   const watch = client.watch({ prefix: key }, options)
@@ -94,7 +94,7 @@ function watchWorkload(client: CurrentClient, signal: AbortSignal): Workload {
 }
 
 /** Two contenders take the same lock. Each adds to a counter without a transaction, which only the lock makes safe. */
-function lockWorkload(client: CurrentClient, signal: AbortSignal): Workload {
+function lockWorkload(client: SnapshotClient, signal: AbortSignal): Workload {
   const counter = keyOf('guarded', 2)
   const counts = new Set<number>()
   let next = 0
@@ -121,7 +121,7 @@ function lockWorkload(client: CurrentClient, signal: AbortSignal): Workload {
 }
 
 /** Transfers between accounts in different ranges, counts the transfers, and audits both in a snapshot. */
-function transactionWorkload(client: CurrentClient): Workload {
+function transactionWorkload(client: SnapshotClient): Workload {
   const counter = keyOf('transfers', 0)
   let acknowledged = 0
   return {
@@ -148,7 +148,7 @@ function transactionWorkload(client: CurrentClient): Workload {
   }
 }
 
-export const kvWorkloads = (client: CurrentClient, signal: AbortSignal): Workload[] => [
+export const kvWorkloads = (client: SnapshotClient, signal: AbortSignal): Workload[] => [
   keysWorkload(client),
   ttlWorkload(client),
   watchWorkload(client, signal),

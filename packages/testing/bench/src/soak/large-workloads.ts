@@ -2,7 +2,7 @@
 import assert from 'node:assert'
 import { randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { CurrentClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import type { VersionedPairs } from '../disk/versioned-pairs.ts'
 import { keyOf } from '../fill-load.ts'
 import { uniform } from '../load/data-set.ts'
@@ -18,7 +18,7 @@ const SLOW_SHARE = 0.75
 const TOPIC = 'backlog'
 
 /** Reads random pairs, which are mostly on the disk only, and overwrites them. */
-export function largeDataWorkload(client: CurrentClient, pairs: VersionedPairs): Workload {
+export function largeDataWorkload(client: SnapshotClient, pairs: VersionedPairs): Workload {
   async function overwrite(index: number): Promise<void> {
     const value = await client.get(keyOf(index))
     assert.doesNotThrow(() => pairs.check(index, value && Buffer.from(value)))

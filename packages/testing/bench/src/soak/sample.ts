@@ -1,7 +1,7 @@
 /** What a soak records at regular intervals. */
 import { existsSync, globSync, readdirSync, readlinkSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import type { Child } from '../children.ts'
 import { anonymousBytes } from '../process-stat.ts'
 import { sum } from '../statistics.ts'
@@ -78,7 +78,7 @@ function diskBytes(path: string, inodes: Set<number>, except: readonly string[] 
   }
 }
 
-export async function scanLiveBytes(client: KvClient): Promise<number> {
+export async function scanLiveBytes(client: SnapshotClient): Promise<number> {
   let bytes = 0
   for (const letter of LETTERS)
     for await (const { key, value } of client.scan({ prefix: `${letter}/` })) bytes += key.length + value.length

@@ -1,7 +1,7 @@
 /** The final comparison: every key on every voter of every range, by scan and by get, against the model. */
 import { toKvError } from '@base-kv/base'
 import type { TemporaryCluster } from '@base-kv/cli'
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import { sharedClock } from '../shared-clock.ts'
 import { type Deadline, hasPassed, whyLagging, scanOwn, waitFor } from '../health.ts'
 import type { Checker } from './checker.ts'
@@ -17,7 +17,7 @@ export interface ReplicaContents {
 
 interface CompareDeps {
   readonly cluster: TemporaryCluster
-  readonly client: KvClient
+  readonly client: SnapshotClient
   readonly model: Model
 }
 

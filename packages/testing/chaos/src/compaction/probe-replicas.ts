@@ -5,14 +5,14 @@
  * a put has applied every write of its range that was acknowledged before that put began. The reads that follow are
  * checked against the model from that time on.
  */
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import { sharedClock } from '../shared-clock.ts'
 import type { Checker } from './checker.ts'
 import type { Model } from './model.ts'
 import { getFromReplica, keysOfRange, listReplicas } from './replicas.ts'
 
 interface ProbeDeps {
-  readonly client: KvClient
+  readonly client: SnapshotClient
   readonly model: Model
   readonly checker: Pick<Checker, 'checkKey'>
 }

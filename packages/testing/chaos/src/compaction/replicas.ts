@@ -1,6 +1,6 @@
 /** Reads from one particular replica, whether or not it is the leader. */
 import { contains } from '@base-kv/base'
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import { clusterView, type RangeView } from '@base-kv/health'
 import { v1 } from '@base-kv/protocol'
 import { openChannel } from '@base-kv/rpc'
@@ -25,7 +25,7 @@ export interface Replica {
  * The healthy voters that respond and have applied their range's current version.
  * @throws KvError
  */
-export async function listReplicas(client: KvClient): Promise<Replica[]> {
+export async function listReplicas(client: SnapshotClient): Promise<Replica[]> {
   const picture = await client.describe({ timeoutMs: DESCRIBE_TIMEOUT_MS })
   return clusterView(picture).ranges.flatMap((range) =>
     picture.nodes.flatMap(({ address, store }): Replica[] => {

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError } from '@base-kv/base'
 import type { TemporaryCluster } from '@base-kv/cli'
-import { type KvClient, openClient } from '@base-kv/client/internal'
+import { type SnapshotClient, openClient } from '@base-kv/client/internal'
 import { Nemesis } from '../nemesis.ts'
 import { countConsistencyChecks, problemsInLogs } from '../node-logs.ts'
 import { countDuringFaults, type RunFindings, type Work } from '../run-context.ts'
@@ -135,7 +135,7 @@ export async function runCompaction(cluster: TemporaryCluster, work: Work): Prom
 
 const dividedKeyOn = (node: string): string => `divided key: ${node} has versions of one key in two tables of a level`
 
-async function splitRanges(cluster: TemporaryCluster, client: KvClient, work: Work): Promise<void> {
+async function splitRanges(cluster: TemporaryCluster, client: SnapshotClient, work: Work): Promise<void> {
   const problem = await waitForRecovery(cluster, work)
   if (problem !== null) throw new KvError('InternalError', `the cluster did not start: ${problem}`)
   for (const key of SPLIT_KEYS) await client.split({ key })

@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError, type KvErrorCode, type Random, toKvError } from '@base-kv/base'
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import { seededRandom } from '@base-kv/test-kit'
 import type { BitFlips } from '../bit-flips.ts'
 import { sharedClock } from '../shared-clock.ts'
@@ -51,7 +51,7 @@ interface WorkloadOptions {
 }
 
 interface WorkloadDeps {
-  readonly client: KvClient
+  readonly client: SnapshotClient
   readonly model: Model
   readonly checker: Checker
   readonly flips: Pick<BitFlips, 'overlaps'>

@@ -1,6 +1,6 @@
 /** Finds out which ranges serve, as a client does. */
 import { sleep, toKvError } from '@base-kv/base'
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import { LETTERS, type Rig } from './rig.ts'
 
 const ATTEMPT_MS = 10_000
@@ -18,9 +18,9 @@ export const showFailures = (failures: Failures): string =>
 
 export class KeyProbe {
   readonly #rig: Rig
-  readonly #client: KvClient
+  readonly #client: SnapshotClient
 
-  constructor(rig: Rig, client: KvClient) {
+  constructor(rig: Rig, client: SnapshotClient) {
     this.#rig = rig
     this.#client = client
   }

@@ -1,6 +1,6 @@
 /** Splits, merges and moves ranges and transfers leadership at random through a client, while the balancers run. */
 import { KvError } from '@base-kv/base'
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import type { Fault } from '../stores/coverage.ts'
 import type { World } from '../stores/world.ts'
 import type { Guest } from './guest.ts'
@@ -14,11 +14,11 @@ interface OperatorDeps {
 export class RemoteOperator {
   readonly #world: World
   readonly #guest: Guest
-  readonly #client: KvClient
+  readonly #client: SnapshotClient
   readonly #deps: OperatorDeps
   #isStopped = false
 
-  constructor(world: World, guest: Guest, client: KvClient, deps: OperatorDeps) {
+  constructor(world: World, guest: Guest, client: SnapshotClient, deps: OperatorDeps) {
     this.#world = world
     this.#guest = guest
     this.#client = client

@@ -1,6 +1,6 @@
 /** The complete nodes of one random run, with the process of its clients and its nemesis. */
 import { KvError, toKvError } from '@base-kv/base'
-import { type ClientOptions, type CurrentClient, openClient } from '@base-kv/client/internal'
+import { type ClientOptions, type SnapshotClient, openClient } from '@base-kv/client/internal'
 import { defaultCompactionOptions } from '@base-kv/range'
 import { Violation } from '../checkers/violation.ts'
 import type { Prng } from '../prng.ts'
@@ -74,7 +74,7 @@ export class Rig {
     })
   }
 
-  openClient(options: Partial<ClientOptions> = {}): CurrentClient {
+  openClient(options: Partial<ClientOptions> = {}): SnapshotClient {
     const endpoints = this.world.machines.map(({ number }) => addressOf(number))
     const deps = this.guest.clientDeps(this.wiring)
     return openClient({ endpoints, timeoutMs: 10_000, storeName: this.service, ...options }, deps)

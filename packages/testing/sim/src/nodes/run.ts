@@ -4,7 +4,7 @@
  * a majority is lost and an operator must be able to recover it.
  */
 import { sleep } from '@base-kv/base'
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import { must } from '../checkers/violation.ts'
 import { missingReplica, replicasText } from '../stores/missing-replica.ts'
 import type { StoresResult } from '../stores/run.ts'
@@ -140,7 +140,7 @@ class NodesRun {
     return 0
   }
 
-  #episodeDeps(client: KvClient): EpisodeDeps {
+  #episodeDeps(client: SnapshotClient): EpisodeDeps {
     const rig = this.#rig
     const idle = (): Disposable => {
       this.#isIdle = true

@@ -1,6 +1,6 @@
 /** Sends a put and a get for each of some letters every second, whether or not the earlier ones have ended, and records the results. */
 import { sleep, toKvError } from '@base-kv/base'
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import { probeKey, VALUE_BYTES } from './key-probe.ts'
 import type { Rig } from './rig.ts'
 
@@ -29,11 +29,11 @@ export const showResults = (requests: readonly LoadRequest[]): string =>
 
 export class SteadyLoad implements Disposable {
   readonly #rig: Rig
-  readonly #client: KvClient
+  readonly #client: SnapshotClient
   readonly #requests: LoadRequest[] = []
   #isStopped = false
 
-  constructor(rig: Rig, client: KvClient, letters: readonly string[], valueBytes = VALUE_BYTES) {
+  constructor(rig: Rig, client: SnapshotClient, letters: readonly string[], valueBytes = VALUE_BYTES) {
     this.#rig = rig
     this.#client = client
     rig.guest.begin(() => void this.#run(letters, new Uint8Array(valueBytes)))

@@ -1,7 +1,7 @@
 /** Every kind of call, by each transport. A step uses only its caller's own keys, so it knows the exact result. */
 import { strict as assert } from 'node:assert'
 import { randomUUID } from 'node:crypto'
-import type { CurrentClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import { v1 } from '@base-kv/protocol'
 import type { RpcChannel } from '@base-kv/rpc'
 import type { NodeAdmin } from '../scripted/node-admin.ts'
@@ -19,7 +19,7 @@ type Kinds<Transport> = Readonly<Record<string, (transport: Transport, step: Ste
 
 const TIMEOUT_MS = 5_000
 
-export const libraryCalls: Kinds<CurrentClient> = {
+export const libraryCalls: Kinds<SnapshotClient> = {
   async 'put and get'(client, { here, value }) {
     await client.put(`${here}key`, value)
     assert.equal(await client.getText(`${here}key`), value)

@@ -1,5 +1,5 @@
 /** Callers of the library, HTTP and unary gRPC, and a watcher. No call may fail, and the watcher may miss no change. */
-import { type CurrentClient, openClient } from '@base-kv/client/internal'
+import { type SnapshotClient, openClient } from '@base-kv/client/internal'
 import type { RpcChannel } from '@base-kv/rpc'
 import { until } from '@base-kv/test-kit'
 import { Calls, showError } from '../scripted/calls.ts'
@@ -21,7 +21,7 @@ export interface EveryCallOptions {
 export class EveryCall {
   readonly calls = new Calls()
   /** With the default timeouts. */
-  readonly client: CurrentClient
+  readonly client: SnapshotClient
   /** Stands for a load balancer, which sends HTTP and unary gRPC to these nodes. */
   readonly #rotation = new Map<ClusterNode, { readonly channel: RpcChannel; inFlight: number }>()
   readonly #cluster: NodeCluster

@@ -1,4 +1,4 @@
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import { until } from '@base-kv/test-kit'
 import { must } from '../checkers/violation.ts'
 import { text } from './requests.ts'
@@ -15,14 +15,14 @@ const PAUSE_MS = 40
  *   again instead of returning the first result.
  */
 export class ClientLoad {
-  readonly #client: KvClient
+  readonly #client: SnapshotClient
   /** The rounds that each worker has completed. */
   readonly #rounds = Array<number>(WORKERS).fill(0)
   readonly #running: Promise<unknown>
   #isStopped = false
 
   /** A failed request fails the script at once. */
-  constructor(client: KvClient) {
+  constructor(client: SnapshotClient) {
     this.#client = client
     this.#running = Promise.all(this.#rounds.map((_, worker) => this.#work(worker)))
   }

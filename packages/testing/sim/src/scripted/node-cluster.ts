@@ -1,12 +1,6 @@
 /** A scripted cluster of complete nodes, with gossip, bootstrap, balancers and RPC, used through the client library. */
 import { assert, type KvError } from '@base-kv/base'
-import {
-  type ClientDeps,
-  type ClientOptions,
-  type CurrentClient,
-  type KvClient,
-  openClient,
-} from '@base-kv/client/internal'
+import { type ClientDeps, type ClientOptions, type SnapshotClient, openClient } from '@base-kv/client/internal'
 import { environmentNames } from '@base-kv/config'
 import { loadNodeConfig, type NodeConfig, type NodeIoDeps, type RunningNode, startNode } from '@base-kv/daemon'
 import { clusterView, type RangeView } from '@base-kv/health'
@@ -133,7 +127,7 @@ export class NodeCluster extends SimCluster<ClusterNode> {
   readonly wiring: Wiring
   readonly settings: Settings
   readonly #guest: Guest = currentSimulation().guest
-  #client: CurrentClient | null = null
+  #client: SnapshotClient | null = null
 
   /** Adds `count` nodes that have not started. They are the seeds, and all of them take part in the bootstrap. */
   constructor(count: number, options: NodeClusterOptions = {}) {
@@ -149,11 +143,11 @@ export class NodeCluster extends SimCluster<ClusterNode> {
   }
 
   /** A client of all nodes that existed at its first use. */
-  get client(): CurrentClient {
+  get client(): SnapshotClient {
     return (this.#client ??= this.openClient())
   }
 
-  openClient(options: Partial<ClientOptions> = {}): CurrentClient {
+  openClient(options: Partial<ClientOptions> = {}): SnapshotClient {
     const endpoints = this.nodes.map(({ address }) => address)
     const timeouts = { timeoutMs: 20_000, unreachablePatienceMs: 20_000 }
     return openClient({ endpoints, ...timeouts, ...options }, this.clientDeps)
@@ -165,7 +159,7 @@ export class NodeCluster extends SimCluster<ClusterNode> {
   }
 
   /** The ranges in key order, as `base-kv range list` shows them. */
-  async ranges(client: KvClient = this.client): Promise<readonly RangeView[]> {
+  async ranges(client: SnapshotClient = this.client): Promise<readonly RangeView[]> {
     return clusterView(await client.describe({ timeoutMs: 2_000 })).ranges
   }
 

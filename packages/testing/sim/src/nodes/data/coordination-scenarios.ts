@@ -1,5 +1,5 @@
 /** Liveness of expiry, leases and locks: what should expire does, what should live does, and waiters are served. */
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import type { ClusterNode, NodeCluster } from '../../scripted/node-cluster.ts'
 import { lead } from '../../scripted/range-changes.ts'
 import { sleep } from '../../scripted/simulation.ts'
@@ -47,7 +47,7 @@ async function loseRange(cluster: NodeCluster, key: string, node: ClusterNode): 
 }
 
 /** Queues waiters one after another. Each holds the lock for `holdMs`. */
-async function queueUp(client: KvClient, count: number, holdMs: number): Promise<{ served: Promise<number[]> }> {
+async function queueUp(client: SnapshotClient, count: number, holdMs: number): Promise<{ served: Promise<number[]> }> {
   const order: number[] = []
   const all: Promise<void>[] = []
   for (let waiter = 0; waiter < count; waiter++) {

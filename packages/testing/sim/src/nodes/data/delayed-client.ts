@@ -1,5 +1,5 @@
 /** A client whose traffic a scenario can hold back, as a pause of its process or a stalled connection would. */
-import { type Client, type ClientOptions, openClient } from '@base-kv/client/internal'
+import { type SnapshotClient, type ClientOptions, openClient } from '@base-kv/client/internal'
 import type { RpcChannel } from '@base-kv/rpc'
 import type { NodeCluster } from '../../scripted/node-cluster.ts'
 
@@ -38,7 +38,7 @@ class Gate {
 }
 
 export interface DelayedClient {
-  readonly client: Client
+  readonly client: SnapshotClient
   readonly requests: Gate
   readonly replies: Gate
 }

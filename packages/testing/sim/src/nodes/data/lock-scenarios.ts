@@ -1,5 +1,5 @@
 /** Locks whose waiters are dead, and claims and validations whose outcome is unknown. */
-import type { KvClient, Lock } from '@base-kv/client/internal'
+import type { SnapshotClient, Lock } from '@base-kv/client/internal'
 import { v1 } from '@base-kv/protocol'
 import { lead } from '../../scripted/range-changes.ts'
 import { bytes, text } from '../../scripted/requests.ts'
@@ -14,7 +14,7 @@ const within = <T>(timeMs: number, work: Promise<T>): Promise<T | undefined> =>
   Promise.race([work, sleep(timeMs).then(() => undefined)])
 
 /** Queues one waiter, which notes its name in `served` and releases the lock at once. */
-async function queue(client: KvClient, name: number, served: number[]): Promise<void> {
+async function queue(client: SnapshotClient, name: number, served: number[]): Promise<void> {
   void outcomeOf(
     client.lock('lock').then((lock) => {
       served.push(name)

@@ -1,5 +1,5 @@
 /** A mirror never holds half of a transaction, and keeps advancing. */
-import { type Client, mirror, type MirrorOptions } from '@base-kv/client/internal'
+import { type SnapshotClient, mirror, type MirrorOptions } from '@base-kv/client/internal'
 import { KvCommand, KvQuery } from '@base-kv/kv-store'
 import { v1 } from '@base-kv/protocol'
 import { until } from '@base-kv/test-kit'
@@ -13,7 +13,7 @@ import { prepare } from './txn-scenarios.ts'
 const ACCOUNTS = ['a', 'h', 'p', 'x']
 
 /** Records the values of `keys` after each group of changes. */
-function observe(client: Client, keys: readonly string[], options: MirrorOptions = {}) {
+function observe(client: SnapshotClient, keys: readonly string[], options: MirrorOptions = {}) {
   const states: string[][] = []
   const onChange = () => states.push(keys.map((key) => text(copy.get(key)) ?? ''))
   const copy = mirror(client, {}, { ...options, onChange })
@@ -27,7 +27,7 @@ const unbalanced = (states: readonly string[][]): string[][] =>
  * Transfers between the accounts without a pause.
  * @returns a function that stops them
  */
-function transfers(client: Client): () => Promise<unknown> {
+function transfers(client: SnapshotClient): () => Promise<unknown> {
   let isStopped = false
   const workers = ACCOUNTS.map(async (from, index) => {
     const to = ACCOUNTS[(index + 1) % ACCOUNTS.length] as string

@@ -1,6 +1,6 @@
 /** A connected watcher that keeps up misses nothing. */
 import { toKvError } from '@base-kv/base'
-import type { KvClient, Watch, WatchEvent } from '@base-kv/client/internal'
+import type { SnapshotClient, Watch, WatchEvent } from '@base-kv/client/internal'
 import { v1 } from '@base-kv/protocol'
 import { until } from '@base-kv/test-kit'
 import { changeReplicas, lead, mergeAt } from '../../scripted/range-changes.ts'
@@ -51,15 +51,19 @@ async function follow(watch: Watch, bytesPerMs?: number): Promise<Reader> {
   return new Reader(watch, bytesPerMs)
 }
 
-const followAll = (client: KvClient, keys: readonly string[]): Promise<Reader[]> =>
+const followAll = (client: SnapshotClient, keys: readonly string[]): Promise<Reader[]> =>
   Promise.all(keys.map((key) => follow(client.watch({ key }))))
 
-async function expectConnected(client: KvClient, keys: readonly string[], readers: readonly Reader[]): Promise<void> {
+async function expectConnected(
+  client: SnapshotClient,
+  keys: readonly string[],
+  readers: readonly Reader[],
+): Promise<void> {
   for (const key of keys) await client.put(key, '1')
   for (const reader of readers) expectEqual('a connected watch', await reader.outcome(1), 1)
 }
 
-const putLarge = (client: KvClient, keys: readonly string[]): Promise<unknown> =>
+const putLarge = (client: SnapshotClient, keys: readonly string[]): Promise<unknown> =>
   Promise.all(keys.map((key) => client.put(key, Buffer.alloc(MB, '1'))))
 
 export const watchLivenessScenarios: Record<string, Scenario> = {
@@ -184,7 +188,7 @@ export const watchLivenessScenarios: Record<string, Scenario> = {
   },
 
   async 'a range without a quorum interrupts only its own keys'(cluster, [n1, , n3]) {
-    const open = async (client: KvClient) => {
+    const open = async (client: SnapshotClient) => {
       const statuses: boolean[] = []
       const watch = client.watch({}, { keepMs: 10_000, onStatus: ({ connected }) => statuses.push(connected) })
       return { watch, statuses, reader: await follow(watch) }

@@ -3,7 +3,7 @@
  * exactly once, no key may be older than the survivors had it, and later writes must stay.
  */
 import { compareEnds, compareStarts, contains, KvError, type RangeId, sleep, type StoreId } from '@base-kv/base'
-import type { Client } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import { KvQuery } from '@base-kv/kv-store'
 import { v1 } from '@base-kv/protocol'
 import type { Range } from '@base-kv/range'
@@ -28,7 +28,7 @@ const TABLE_SIZES = [0, 0, 5 * 2 ** 30]
 const counterOf = (letter: string): string => `${letter}/counter`
 
 /** Increments one counter per letter in turn, so that the newer of two copies is known. */
-export async function countUp({ guest, world }: Rig, client: Client, isRunning: () => boolean): Promise<void> {
+export async function countUp({ guest, world }: Rig, client: SnapshotClient, isRunning: () => boolean): Promise<void> {
   for (let at = 0; isRunning(); at++) {
     void client.increment(counterOf(LETTERS.charAt(at % LETTERS.length))).catch(() => {})
     await sleep(guest.timers, guest.random.gap(world.plan.thinkMs / 2))

@@ -1,6 +1,6 @@
 /** The operator's commands. They call the functions behind the CLI and the admin API, at any running node. */
 import { KvError, toKvError } from '@base-kv/base'
-import type { KvClient } from '@base-kv/client/internal'
+import type { SnapshotClient } from '@base-kv/client/internal'
 import { assessHealth, type ClusterHealth, observeCluster } from '@base-kv/health'
 import type { Lifecycle, NodeNames, StopCheck } from '@base-kv/http'
 import type { Machine } from '../../stores/machine.ts'
@@ -17,9 +17,9 @@ export class Tools {
   /** The nodes that may be drained or decommissioning. */
   readonly leaving = new Set<Machine>()
   readonly #rig: Rig
-  readonly #client: KvClient
+  readonly #client: SnapshotClient
 
-  constructor(rig: Rig, client: KvClient) {
+  constructor(rig: Rig, client: SnapshotClient) {
     this.#rig = rig
     this.#client = client
   }
