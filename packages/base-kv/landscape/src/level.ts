@@ -3,53 +3,52 @@
  * and formats of a level only after all its members have enabled that level. See docs/upgrade.md.
  */
 
-/** The level that every release supports. */
+/** The level of every first range, and of stored data that names none. */
 export const FIRST_LEVEL = 1
+/** The lowest level at which a range serves. Its leader raises a range that is below it. */
+export const SERVING_LEVEL = 5
 /** The highest level that this release supports. */
 export const LATEST_LEVEL = 5
 
-/** The level from which each feature is available. A released row never changes, because replicas would diverge. */
-export const featureLevels = {
-  /** kv.store: get, put, delete, compare-and-set, scan, and batches within one range. */
-  keys: 1,
-
+/**
+ * The level from which a logged entry is applied in a new way. A stored log can hold entries of any level, so a row never
+ * changes: replicas would diverge. Only code that applies entries may import this table.
+ */
+export const replayLevels = {
   /** A service keeps replicated records of its own beside a range's keys. */
   serviceRecords: 2,
   /** Keys have revisions, and a range has a floor below which it issues none. */
   revisions: 2,
-  /** A batch may span ranges, so a range can split at any key. */
-  crossRangeBatches: 2,
-  /** The default balancers merge ranges. */
-  defaultMerges: 2,
-  /** kv.store: transactions, TTLs, leases and locks. */
-  transactions: 2,
-  /** kv.store: watches. */
-  watch: 2,
-  /** inbox.store: batched delivery and exactly-once QoS 2. */
-  batchedDelivery: 2,
 
-  /** kv.store: the increment command. */
-  increment: 3,
   /** kv.store: a range at its limit of watch feeds refuses a new one instead of evicting another. */
   noFeedEviction: 3,
-  /** retain.store: versions give concurrent retained messages a single order. */
-  orderedRetained: 3,
 
   /** kv.store: transactions can check spans, increment and take turns. */
   extendedTransactions: 4,
   /** kv.store: a renewal can change the TTL. */
   renewWithTtl: 4,
-  /** An HTTP idempotency key belongs to a user instead of a client certificate. */
-  idempotencyKeysPerUser: 4,
   /** inbox.store: a queued message no longer expires once its delivery has begun. */
   noExpiryInDelivery: 4,
 
   /** inbox.store: a queue can hold a backlog beyond `queueMax`, and a cursor marks its messages as sent. */
   backlogs: 5,
-  /** A replica other than the leader can send a snapshot. */
-  delegatedSnapshots: 5,
   /** The requests that a merge adds to a deduplication table do not evict those that it had. */
   mergeKeepsRequests: 5,
+} as const
+
+/** The level from which each feature is served. */
+export const featureLevels = {
+  ...replayLevels,
+  keys: 1,
+  crossRangeBatches: 2,
+  defaultMerges: 2,
+  transactions: 2,
+  watch: 2,
+  batchedDelivery: 2,
+  increment: 3,
+  orderedRetained: 3,
+  idempotencyKeysPerUser: 4,
+  delegatedSnapshots: 5,
 } as const
 
 /** The level of a range or store. Nodes that predate levels report none, which protobuf decodes as 0. */

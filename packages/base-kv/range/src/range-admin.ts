@@ -92,7 +92,7 @@ export class RangeAdmin {
   }
 
   /**
-   * Raises the feature level. The caller must know that every member has enabled that level.
+   * Raises the feature level. Above the serving level, the caller must know that every member has enabled it.
    * @throws KvError
    */
   async upgrade(target: UpgradeTarget): Promise<void> {

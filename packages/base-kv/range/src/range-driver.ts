@@ -97,8 +97,9 @@ export class RangeDriver {
     this.#compactLog(now)
     if (context.isLeader) {
       this.#parts.cycle.updatePipelineDepth()
-      // Merges and membership changes need ticks, so the range must not hibernate during them.
-      if ((merge.underWay || context.isChanging) && leadership.hibernating) context.wake()
+      // Merges, membership changes and the upgrade to the serving level need ticks, so the range must not hibernate.
+      if (leadership.hibernating && (merge.underWay || context.isChanging || context.isBelowServingLevel))
+        context.wake()
       if (context.state?.confirmed) membership.repair(now)
       if (storage.space.low) membership.moveAway(now, 'space')
     }
@@ -242,7 +243,7 @@ export class RangeDriver {
     this.#context.schedule()
   }
 
-  /** Lets a first range serve, unless the host still delays it. */
+  /** Lets a first range serve, once it is at the serving level. */
   confirmBootstrap(): void {
     this.#parts.leadership.confirmBootstrap()
   }
@@ -296,6 +297,7 @@ export class RangeDriver {
       !waiters.any &&
       membership.idle &&
       !this.#context.state?.repair &&
+      !this.#context.isBelowServingLevel &&
       !merge.underWay &&
       !this.check.underWay &&
       !this.snapshots.isPulling &&

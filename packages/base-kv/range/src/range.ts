@@ -176,6 +176,11 @@ export class Range {
     return this.#context.state?.level ?? FIRST_LEVEL
   }
 
+  /** Whether the range refuses all requests until its leader has raised it. */
+  get isBelowServingLevel(): boolean {
+    return this.#context.isBelowServingLevel
+  }
+
   /** New revisions are above this number. */
   get floor(): number {
     return this.#context.state?.floor ?? 0

@@ -14,6 +14,11 @@ export const notConfirmed = () =>
     hint: 'start the other nodes of the cluster',
   })
 
+export const belowServingLevel = (range: RangeId) =>
+  new KvError('TryLater', `range ${shortRangeId(range)} is being upgraded from an earlier feature level`, {
+    hint: 'retry shortly; `base-kv cluster upgrade --dry-run` shows the progress',
+  })
+
 export const readsFull = () => new KvError('TryLater', 'too many pending reads', { hint: 'retry with backoff' })
 
 const SPACE_LIMIT = 'the settings storage.diskFreeBytesMin and storage.diskFreePercentMin say how much must be free'

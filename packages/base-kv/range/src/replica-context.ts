@@ -1,5 +1,6 @@
 /** The state that all parts of one replica share: its Raft core, state machine, proposal queue and host. */
 import { KvError, type Log, type RangeId, type StoreId } from '@base-kv/base'
+import { SERVING_LEVEL } from '@base-kv/landscape'
 import {
   createRaft,
   type LogReader,
@@ -102,6 +103,15 @@ export class ReplicaContext {
     return this.machine.data?.record.applied.term === this.raft.term
   }
 
+  /**
+   * Whether the range must be raised before it serves. `openStorage` gives every store the serving level. Only the simulator
+   * opens a store below it, to write the logs that stored data can hold.
+   */
+  get isBelowServingLevel(): boolean {
+    const level = this.state?.level ?? SERVING_LEVEL
+    return level < SERVING_LEVEL && level < this.storage.level
+  }
+
   get isFrozen(): boolean {
     return this.state?.state === 'WaitingForMerge'
   }
@@ -164,6 +174,7 @@ export class ReplicaContext {
     if (this.closed) return this.closed
     if (this.raft.role !== 'leader') return refuse.notLeader(this)
     if (!this.state?.confirmed) return refuse.notConfirmed()
+    if (this.isBelowServingLevel) return refuse.belowServingLevel(this.id)
     // The log may hold an upgrade that is not applied yet, and a command rejected for its level is not retried.
     if (this.state.level < this.storage.level && !this.hasAppliedOwnTerm) return refuse.replaying(this.id)
     if (this.isFrozen) return refuse.frozen(this.id)

@@ -115,8 +115,8 @@ interface SnapshotHost<R> {
 interface LevelHost<R> {
   /** Whether `store` has durably enabled this store's feature level. If that is not known, asks it to do so. */
   admits(store: StoreId): boolean
-  /** Whether a first range must wait for its upgrade. If so, the host calls `confirmBootstrap` later. */
-  delaysBootstrap(range: R): boolean
+  /** Upgrades a range that this store leads and that is below the serving level, and then calls `confirmBootstrap`. */
+  raise(range: R): void
 }
 
 interface CheckHost<R> {

@@ -7,7 +7,7 @@ import type { RequestUsage } from '../src/load/request-usage.ts'
 /** Each window has even load on the 1,000 keys from its start. @returns the split key after the last */
 function splitKeyAfter(starts: readonly number[], seed: number): number {
   const random = seededRandom(seed)
-  const split = new CostSplit({ random, align: (key) => key, isCut: () => false })
+  const split = new CostSplit({ random, align: (key) => key })
   for (const [window, start] of starts.entries()) {
     for (let n = 0; n < 1_500; n++) {
       const key = Buffer.from(String(start + random.below(1_000)).padStart(4, '0'))

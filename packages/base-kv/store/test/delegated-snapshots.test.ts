@@ -1,7 +1,6 @@
 /** Snapshots that a replica other than the leader sends. */
 import { describe, expect } from '@jest/globals'
 import { KvError, rangeIdFromBytes } from '@base-kv/base'
-import { featureLevels } from '@base-kv/landscape'
 import { MessageType } from '@base-kv/raft'
 import {
   bytes,
@@ -37,7 +36,6 @@ describe('the source', () => {
     ['not a node to which the receiver has a slow link', { cpu: { a: 0.9, c: 0.1 }, slowLinks: { d: 'c' } }, 'b>d'],
     ['a node whose slow link leads elsewhere', { cpu: { a: 0.9, c: 0.1 }, slowLinks: { c: 'e' } }, 'c>d'],
     ['a decommissioned node', { cpu: { a: 0.9, c: 0.1 }, leaving: { c: 'forGood' } }, 'c>d'],
-    ['the leader below feature level 5', { cpu: { a: 0.9 }, level: 4 }, 'a>d'],
   ])('is %s', async (_what, setup, expected) => {
     const { copies, moveTo } = await start(setup)
     await moveTo('abd')
@@ -259,18 +257,15 @@ describe('while a follower sends', () => {
   })
 })
 
-test.each([4, featureLevels.delegatedSnapshots])(
-  'at level %i, the copy of a small range is urgent before the log after it would be dropped',
-  async (level) => {
-    const { c, script, moveTo, nodes } = await start({ level, cpu: { a: 0.9 } })
-    for (const node of nodes('abc')) await node.run(() => node.store.measure(10_000))
-    const urgent: boolean[] = []
-    script.onChunk = async ({ chunk, count }) => {
-      if (count === 2 || count === CHUNKS) urgent.push(chunk.urgent)
-      for (let i = 0; count === 2 && i < 20; i++) await put(c, 'overwritten', `${i}`.padEnd(MIB, 'x'))
-      await sleep(1_000)
-    }
-    await moveTo('abd')
-    expect(urgent).toEqual([false, true])
-  },
-)
+test('the copy of a small range is urgent before the log after it would be dropped', async () => {
+  const { c, script, moveTo, nodes } = await start({ cpu: { a: 0.9 } })
+  for (const node of nodes('abc')) await node.run(() => node.store.measure(10_000))
+  const urgent: boolean[] = []
+  script.onChunk = async ({ chunk, count }) => {
+    if (count === 2 || count === CHUNKS) urgent.push(chunk.urgent)
+    for (let i = 0; count === 2 && i < 20; i++) await put(c, 'overwritten', `${i}`.padEnd(MIB, 'x'))
+    await sleep(1_000)
+  }
+  await moveTo('abd')
+  expect(urgent).toEqual([false, true])
+})

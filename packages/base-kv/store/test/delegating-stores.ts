@@ -1,5 +1,4 @@
-/** Stores at the level at which followers send snapshots, and a record of who sends them. */
-import { featureLevels } from '@base-kv/landscape'
+/** Stores whose followers send snapshots, and a record of who sends them. */
 import {
   converged,
   eagerCompaction,
@@ -12,7 +11,6 @@ import {
   type StoreClusterOptions,
   type StoreNode,
 } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit'
 
 export const MIB = 2 ** 20
 export const CHUNKS = 12
@@ -28,13 +26,12 @@ export interface Setup {
   readonly leaving?: Record<string, string>
   /** The node to which a node reports a slow link. */
   readonly slowLinks?: Record<string, string>
-  readonly level?: number
   readonly options?: StoreClusterOptions
 }
 
 /** Voters a, b and c, of which a leads, and the empty stores d, e and f. */
 export async function start(setup: Setup = {}) {
-  const { cpu = {}, zones = {}, leaving = {}, applyingLate, level = featureLevels.delegatedSnapshots, options } = setup
+  const { cpu = {}, zones = {}, leaving = {}, applyingLate, options } = setup
   let cluster: StoreCluster | undefined
   const gossipedStores = () =>
     (cluster?.nodes ?? []).map(({ id, name }) => ({
@@ -53,8 +50,6 @@ export async function start(setup: Setup = {}) {
     wrapDeps: () => ({ gossipedStores }),
   }))
   for (let left = 3; left > 0; left--) await c.add().start()
-  for (const node of c.nodes) await node.run(() => node.store.enableLevel(level))
-  await until('the range is upgraded', () => c.nodes.slice(0, 3).every((node) => node.range.level === level))
   await lead(c, '', c.nodes[0]!)
   for (let i = 0; i < CHUNKS; i++) await put(c, `large-${i}`, `${i}`.padEnd(CHUNK_BYTES, 'x'))
   await converged(c, c.nodes.slice(0, 3))

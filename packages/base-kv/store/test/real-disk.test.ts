@@ -4,18 +4,7 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect } from '@jest/globals'
 import type { KvError } from '@base-kv/base'
-import {
-  bytes,
-  changeReplicas,
-  converged,
-  fill,
-  get,
-  lead,
-  put,
-  type StoreNode,
-  test,
-  voters,
-} from '@base-kv/sim/stores'
+import { bytes, converged, fill, get, lead, put, type StoreNode, test, voters } from '@base-kv/sim/stores'
 import { v1 } from '@base-kv/protocol'
 import { until } from '@base-kv/test-kit'
 import { startOnRealDisks } from './real-disk.ts'
@@ -146,15 +135,4 @@ test('the data of a diverged replica is quarantined before the replica is replac
   const quarantined = readFileSync(filesIn(pathOf(diverged, 'aside'), '.txt')[0]!, 'utf8')
   const has = (key: string) => quarantined.includes(`\nhex:${Buffer.from(key).toString('hex')} `)
   expect([has('a-7'), has('a-8')]).toEqual([false, true])
-})
-
-test('an upgrade records the level in the identity file of a learner', async () => {
-  const { c, pathOf } = await startOnRealDisks(1)
-  const [leader, learner] = [c.nodes[0]!, await c.add().start()]
-  await changeReplicas(c, [leader], [learner])
-  await leader.store.enableLevel(2)
-  await until('the learner is upgraded', () => learner.hasRange && learner.range.level === 2)
-  const identity = JSON.parse(readFileSync(pathOf(learner, 'identity.json'), 'utf8'))
-  expect(identity.level).toBe(2)
-  expect(identity.formatVersion).toBeGreaterThanOrEqual(2)
 })

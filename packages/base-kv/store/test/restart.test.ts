@@ -1,7 +1,5 @@
 /** A restart takes the commit and applied indexes back, so even a leader's applied state can be out of date. */
 import { expect } from '@jest/globals'
-import { KvCommand } from '@base-kv/kv-store'
-import { v1 } from '@base-kv/protocol'
 import { MessageType } from '@base-kv/raft'
 import {
   changeReplicas,
@@ -9,7 +7,6 @@ import {
   ids,
   lead,
   mergeAt,
-  propose,
   put,
   sleep,
   splitAt,
@@ -100,22 +97,4 @@ test('a new member gets no snapshot from before a merge that it could not replay
   }
   await until('the new member is done', () => joiner.rangeAt('z') ?? joiner.logged('is corrupt'))
   expect(joiner.lines.filter(({ level }) => level === 'error')).toEqual([])
-})
-
-test('a restarted leader does not report a missing upgrade before it has replayed its log', async () => {
-  const c = await startStores(2)
-  const leader = await c.leader()
-  await leader.storage.data.flushNow()
-  using stall = leader.disk.hold('data')
-  await leader.store.enableLevel(2)
-  await until('the range is upgraded', () => leader.range.level === 2)
-  c.filter = ({ to, message }) =>
-    to !== leader || (message.type !== MessageType.preVote && message.type !== MessageType.appendResponse)
-  await crash(leader, stall)
-  await until('it leads again', () => leader.range.isLeader)
-  expect(leader.range.level).toBe(1)
-  const dropFeed = async () => (await propose(leader, KvCommand.dropFeed, v1.WatchFeed.encode({}).finish())).error
-  expect(await dropFeed()).toMatchObject({ code: 'TryLater' })
-  c.filter = () => true
-  await until('the command is accepted', async () => (await dropFeed()) === null)
 })

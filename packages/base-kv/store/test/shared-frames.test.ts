@@ -114,8 +114,6 @@ test('the commit of a split is announced at once, and that of a put is not', asy
 test('the commands of a transaction neither start a proposal round nor wait for one', async () => {
   const keys = 'abcd'.split('')
   const { leader } = await startRanges(keys, { wrapDeps: ({ clock }) => ({ loopBusyMs: () => clock.monotonicMs() }) })
-  await leader.store.enableLevel(2)
-  await until('the ranges are upgraded', () => keys.every((key) => leader.rangeAt(key).level === 2))
   await sleep(200)
   const finish = async (key: string) => {
     const body = v1.TxnDecision.encode({ spans: [{ start: Buffer.from(key) }] }).finish()

@@ -3,7 +3,7 @@
  * publishes, and measures its load.
  */
 import { assert, type Boundary, type Clock, contains, KvError, limits, type Random, sameBytes } from '@base-kv/base'
-import { featureLevels, noLoad, type SplitHint, type SplitHintType } from '@base-kv/landscape'
+import { replayLevels, noLoad, type SplitHint, type SplitHintType } from '@base-kv/landscape'
 import { type Key, keyBytes, type Pair, type RangeData } from '@base-kv/storage'
 import type {
   CommitHook,
@@ -68,12 +68,8 @@ export class CoprocessorHost {
     const isCut = (key: Uint8Array) => this.#together.isCutBy(key, clock.monotonicMs())
     this.#mutations = new LoadWindow(clock, random, isCut)
     this.#queries = new LoadWindow(clock, random, isCut)
-    // Once commands can span ranges, only the current requests count: an import would otherwise prevent splits for minutes.
-    this.#costSplit = new CostSplit({
-      random,
-      isCut: (key) => state.level() < featureLevels.crossRangeBatches && isCut(key),
-      align: (key) => this.#align(key),
-    })
+    // A command can span ranges, so keys that were once written together do not prevent a split by cost.
+    this.#costSplit = new CostSplit({ random, align: (key) => this.#align(key) })
     this.#records = serviceRecords(
       () => state.data(),
       () => {
@@ -231,7 +227,7 @@ export class CoprocessorHost {
   }
 
   #changeRecords(change: () => void): void {
-    if (this.#state.level() < featureLevels.serviceRecords) return
+    if (this.#state.level() < replayLevels.serviceRecords) return
     if (this.#failed) throw this.#failed
     this.#isMutating = true
     change()
@@ -253,7 +249,7 @@ export class CoprocessorHost {
     }
     this.#failed = null
     try {
-      const records = this.#state.level() < featureLevels.serviceRecords ? undefined : this.#records
+      const records = this.#state.level() < replayLevels.serviceRecords ? undefined : this.#records
       this.#coprocessor.reset?.(this.#state.boundary(), { occasion, state: this.#quietReader, records, publish })
     } catch (thrown) {
       if (!(thrown instanceof KvError) || thrown.code !== 'Corrupt') throw thrown

@@ -1,6 +1,6 @@
 /** The replicated state machine: applies log entries to a range's keys, metadata and deduplication table. */
 import { assert, covers, fail, KvError, limits, type LogIndex, type RangeId } from '@base-kv/base'
-import { featureLevels } from '@base-kv/landscape'
+import { replayLevels } from '@base-kv/landscape'
 import { type Entry, EntryType } from '@base-kv/raft'
 import type { Applied, FoundRange, Pair, RangeData, Storage } from '@base-kv/storage'
 import { decodeCommands, RangeCommand } from '../log/command-batch.ts'
@@ -252,7 +252,7 @@ export class StateMachine {
   }
 
   get #mergeKeepsRequests(): boolean {
-    return this.#readyState().level >= featureLevels.mergeKeepsRequests
+    return this.#readyState().level >= replayLevels.mergeKeepsRequests
   }
 
   #readyRequests(): RequestTable {

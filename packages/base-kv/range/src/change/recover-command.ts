@@ -1,5 +1,5 @@
 /** The command that ends an unsafe recovery (recovery-plan.ts): its body, and its effect on the replicated state. */
-import { featureLevels } from '@base-kv/landscape'
+import { replayLevels } from '@base-kv/landscape'
 import type { ReplicatedState } from '../range-state.ts'
 
 /** Added to `ver.high`: more than the lost replicas could add by themselves. */
@@ -22,7 +22,7 @@ const decodeFloor = (body: Uint8Array): number => (body.length < 8 ? 0 : Number(
 export const recovered = (state: ReplicatedState, body: Uint8Array): ReplicatedState => ({
   ...state,
   // The lost replicas may have issued revisions that the survivor never saw.
-  floor: state.level >= featureLevels.revisions ? Math.max(state.floor + 1, decodeFloor(body)) : state.floor,
+  floor: state.level >= replayLevels.revisions ? Math.max(state.floor + 1, decodeFloor(body)) : state.floor,
   ver: { high: state.ver.high + HIGH_STEP, low: 0 },
   repair: null,
   ...(state.merge?.role === 'mergee' ? { state: 'Normal' as const, merge: null } : {}),

@@ -76,14 +76,15 @@ export class Leadership {
     }
     this.#wasLeader = leads
     this.#hasKnownLeader ||= raft.leader !== null
+    if (leads && this.#context.isBelowServingLevel) this.#context.host.levels.raise(this.#context.handle)
     this.confirmBootstrap()
   }
 
   /** On the leader of a first range, proposes the entry after which the range serves; once per term. */
   confirmBootstrap(): void {
-    const { raft, state, isLeader, host, handle } = this.#context
+    const { raft, state, isLeader, isBelowServingLevel } = this.#context
     if (!isLeader || !state || state.confirmed || this.#confirmAskedTerm === raft.term) return
-    if (host.levels.delaysBootstrap(handle)) return
+    if (isBelowServingLevel) return
     this.#confirmAskedTerm = raft.term
     this.#context.proposeRangeCommand(RangeCommand.confirmEpoch, new Uint8Array(0))
   }

@@ -44,8 +44,6 @@ export interface CostSplitDeps {
   readonly random: Random
   /** A valid split key near `key`, or null if there is none. */
   align(key: Uint8Array): Uint8Array | null
-  /** Whether a split at the key would separate keys that are written atomically. */
-  isCut(key: Uint8Array): boolean
 }
 
 export class CostSplit {
@@ -128,7 +126,7 @@ export class CostSplit {
     const previousKey = this.#hint?.splitKey
     return {
       type: 'cost_split',
-      splitKey: best && !this.#deps.isCut(best.key) ? best.key : null,
+      splitKey: best?.key ?? null,
       ...(third && { thirdKey: third }),
       load: {
         ...noLoad,
@@ -157,7 +155,7 @@ export class CostSplit {
   #third(candidates: readonly Candidate[], best: Candidate, ends: readonly Uint8Array[]): Uint8Array | undefined {
     const errorOf = ({ key }: Candidate): number => Math.abs(countBefore(ends, key) / ends.length - 1 / 3)
     return candidates
-      .filter((one) => errorOf(one) <= THIRD_TOLERANCE && !this.#deps.isCut(one.key))
+      .filter((one) => errorOf(one) <= THIRD_TOLERANCE)
       .filter((one) => one.spanShare <= best.spanShare + THIRD_TOLERANCE)
       .filter((one) => one.commandSpanShare <= best.commandSpanShare + THIRD_TOLERANCE)
       .sort((a, b) => errorOf(a) - errorOf(b))[0]?.key
@@ -167,7 +165,7 @@ export class CostSplit {
   #choose(candidates: readonly Candidate[]): Candidate | undefined {
     const gain = (one: Candidate): number => one.lighterShare - Math.max(one.spanShare, one.commandSpanShare)
     const byEvenness = candidates.toSorted((a, b) => b.lighterShare - a.lighterShare)
-    const suitable = byEvenness.filter((one) => one.lighterShare >= LIGHTER_SHARE_MIN && !this.#deps.isCut(one.key))
+    const suitable = byEvenness.filter((one) => one.lighterShare >= LIGHTER_SHARE_MIN)
     return suitable.sort((a, b) => gain(b) - gain(a))[0] ?? byEvenness[0]
   }
 }

@@ -155,6 +155,11 @@ export class Membership {
   repair(nowMs: number): void {
     const pending = this.#pending
     if (this.#context.isChanging || (this.#repairs.idle && !pending) || this.#parts.merge.underWay) return
+    if (this.#context.isBelowServingLevel) {
+      // A repair stays pending while its store is away, and blocks the upgrade. The balancer restores the replica instead.
+      if (pending) this.#record(null)
+      return
+    }
     const step = this.#repairs.step(this.#context.status(), pending, nowMs, this.#context.aliveMs)
     if (step) void this.#execute(step)
   }
@@ -166,10 +171,7 @@ export class Membership {
       if (step.kind === 'remember')
         logger.warn('replacing a permanently lost replica', { range: this.#context.id, store })
       else logger.info('replaced a replica', { range: this.#context.id, store })
-      this.#context.isChanging = true
-      this.#remember(step.kind === 'remember' ? step.repair : null, () => {
-        this.#context.isChanging = false
-      })
+      this.#record(step.kind === 'remember' ? step.repair : null)
       if (step.kind === 'forget') this.#repairs.pause(this.#context.nowMs())
       return
     }
@@ -183,10 +185,20 @@ export class Membership {
     }
   }
 
+  /** Replicates the pending repair while no other change can start. A later tick repeats it if it fails. */
+  #record(repair: PendingRepair | null): void {
+    this.#context.isChanging = true
+    this.#remember(repair, () => {
+      this.#context.isChanging = false
+    })
+  }
+
   async #change(target: ReplicaTarget): Promise<void> {
     const { raft } = this.#context
     if (raft.role !== 'leader') throw refuse.notLeader(this.#context)
     if (this.#parts.merge.underWay) throw refuse.changeInProgress()
+    // The upgrade would have to wait for the whole copy, and the range serves nothing until then.
+    if (this.#context.isBelowServingLevel) throw refuse.belowServingLevel(this.#context.id)
     // Hibernating members send no responses, so they would look dead.
     this.#context.wake()
     await this.exclusively(async () => {

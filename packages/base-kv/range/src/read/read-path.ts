@@ -171,6 +171,7 @@ export class ReadPath {
     if (!machine.state) return refuse.noData(this.#context.id)
     if (consistency !== 'stale' && raft.role !== 'leader') return this.#notLeader()
     if (!machine.state.confirmed) return refuse.notConfirmed()
+    if (this.#context.isBelowServingLevel) return refuse.belowServingLevel(this.#context.id)
     return consistency === 'stale' ? null : this.#frozen
   }
 

@@ -11,7 +11,6 @@ import type { ReplicaContext } from '../replica-context.ts'
 import type { Install } from '../replica-host.ts'
 import { RemoteSends, type SendAdvice, type SendReport } from './remote-sends.ts'
 import { SnapshotIn, type SnapshotInHost } from './snapshot-in.ts'
-import { isDelegating } from './snapshot-offers.ts'
 import type { LoadedSnapshot, SnapshotPart, SnapshotRequest, SnapshotStream } from './snapshot-transfer.ts'
 import { type SendProgress, SnapshotsOut } from './snapshots-out.ts'
 
@@ -47,7 +46,7 @@ export class ReplicaSnapshots {
   async *send(request: SnapshotRequest): AsyncGenerator<SnapshotPart> {
     const context = this.#context
     // The request often overtakes the entry that added its receiver. A refusal would delay the copy until the next offer.
-    if (!context.isLeader && !request.resume && isDelegating(context.state))
+    if (!context.isLeader && !request.resume && context.state)
       await new Promise((resolve) => this.#reads.whenApplied(request.indexMin, resolve))
     yield* this.outgoing.send(request, () => {
       const { data, state, applied, hasUnflushedReshape } = context.machine
@@ -144,11 +143,11 @@ export class ReplicaSnapshots {
   }
 
   #mayBeResumed(): boolean {
-    const { id, storage, dataBytes, isLeader, leader, state } = this.#context
+    const { id, storage, dataBytes, leader } = this.#context
     if (storage.log.bytes(id) >= logBytesMaxOf(dataBytes)) return false
     // Without a leader, this replica may be elected again.
     if (leader === null) return true
-    return (isLeader || isDelegating(state)) && this.#currentAdvice().mayBeResumed
+    return this.#currentAdvice().mayBeResumed
   }
 
   #currentAdvice(): SendAdvice {
@@ -170,7 +169,7 @@ export class ReplicaSnapshots {
     const isOver = oldestIndex === null && oldestSentIndex === null
     this.#reportDueMs = isOver ? null : nowMs + options.raft.electionTimeoutMs
     if (isOver) this.#advice = NO_ADVICE
-    if (isLeader || leader === null || !isDelegating(state)) return
+    if (isLeader || leader === null || !state) return
     const stalledMs = Math.min(nowMs - progress.atMs, Number.MAX_SAFE_INTEGER)
     host.reportSends(id, leader, { oldestIndex, oldestSentIndex, begun: progress.begun, stalledMs })
   }

@@ -4,9 +4,7 @@
  * nodes which commit the range's writes send the data once.
  */
 import { logIndex, type StoreId } from '@base-kv/base'
-import { featureLevels } from '@base-kv/landscape'
 import { type Member, type Message, MessageType, type RaftStatus } from '@base-kv/raft'
-import type { ReplicatedState } from '../range-state.ts'
 import type { ReplicaContext } from '../replica-context.ts'
 import type { SourceCandidate } from '../replica-host.ts'
 import type { ReplicaLag } from '../replica-lag.ts'
@@ -45,7 +43,7 @@ export class SnapshotOffers {
     this.#held.delete(to.store)
     const isCurrent = isLeader && offer.term === raft.term
     // The operator resolves a divergence by choosing the leader whose data is to be kept.
-    if (!isCurrent || !snapshot || !isDelegating(state) || state?.replicasDiffer) return offer
+    if (!isCurrent || !snapshot || !state || state.replicasDiffer) return offer
     const status = this.#context.status()
     const joining = status.progress.flatMap(({ member, voter }) =>
       !voter && target?.voters.includes(member.store) ? member.store : [],
@@ -83,7 +81,3 @@ export class SnapshotOffers {
  */
 const delegatedIndexMin = ({ snapshotIndex, configIndex, termStart = 0 }: RaftStatus) =>
   logIndex(Math.max(snapshotIndex, configIndex, termStart))
-
-/** Whether replicas other than the leader send snapshots. Below this level, a member may run a release that cannot. */
-export const isDelegating = (state: ReplicatedState | null): boolean =>
-  state !== null && state.level >= featureLevels.delegatedSnapshots

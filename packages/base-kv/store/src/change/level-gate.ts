@@ -1,25 +1,26 @@
 /**
- * Raises the ranges of a store to the store's feature level, without ever sending a command to a store that cannot
- * apply it. Three rules ensure that:
+ * Raises the ranges of a store to the store's feature level. The level of a range changes only through its log, because
+ * replicas that raised their own would apply the same entries under different rules.
  *
- * 1. A store announces a level only after recording it durably. From then on, older releases refuse to open it.
+ * A range below the serving level refuses all requests, so its leader proposes that level at once, with an ordinary quorum.
+ * A higher level never reaches a store that cannot apply it. Three rules ensure that:
+ *
+ * 1. A store announces a level only after recording it durably. From then on, a release without it refuses to open the store.
  * 2. A leader proposes an upgrade only after all members, learners included, have announced the level.
  * 3. A leader adds only members that have announced its own store's level. Comparing with the store's level instead of
  *    the range's also covers an upgrade that is in the log but not yet applied.
  *
- * A store that learns of a higher level enables it too, so an upgrade that has begun completes by itself. Stores at
- * level 1 announce nothing. A release that does not support the requested level sends no reply.
+ * A store that learns of a higher level enables it too, so an upgrade that has begun completes by itself. A store that does
+ * not support the requested level sends no reply.
  */
 import { KvError, type StoreId } from '@base-kv/base'
-import { featureLevels, FIRST_LEVEL, LATEST_LEVEL } from '@base-kv/landscape'
+import { FIRST_LEVEL, LATEST_LEVEL, SERVING_LEVEL } from '@base-kv/landscape'
 import { type Range, revisionFloorAt } from '@base-kv/range'
 import type { StoreContext } from '../store-context.ts'
 import type { PeerMessage } from '../transport/peer-messages.ts'
 
 const RESEND_MS = 100
 const CONCURRENT_UPGRADES_MAX = 64
-/** If a voter stays silent this long, a new cluster starts serving at level 1 and is upgraded when it returns. */
-const BOOTSTRAP_DELAY_MAX_MS = 3_000
 
 export class LevelGate {
   readonly #context: StoreContext
@@ -28,7 +29,6 @@ export class LevelGate {
   readonly #pending = new Set<Range>()
   readonly #upgrading = new Set<Range>()
   #publishedLevel = FIRST_LEVEL
-  #bootstrapDeadlineMs: number | null = null
 
   constructor(context: StoreContext) {
     this.#context = context
@@ -65,7 +65,7 @@ export class LevelGate {
   /** Whether `store` has announced this store's level. If not, asks it to enable that level. */
   admits(store: StoreId): boolean {
     const { id, storage, deps, peers } = this.#context
-    if (store === id || storage.level === FIRST_LEVEL) return true
+    if (store === id) return true
     const peer = peers.of(store)
     if (peer.level >= storage.level) return true
     const nowMs = deps.clock.monotonicMs()
@@ -76,19 +76,14 @@ export class LevelGate {
     return false
   }
 
-  /** A new cluster is upgraded before it serves, so that its first client already has every feature. */
-  delaysBootstrap(range: Range): boolean {
-    const { storage, deps } = this.#context
-    if (range.level >= storage.level) return false
-    if (!this.#pending.has(range)) deps.soon(() => this.#advance())
+  /** Upgrades the range of a new leader without waiting for the next tick. */
+  raise(range: Range): void {
+    if (!this.#pending.has(range)) this.#context.deps.soon(() => this.#advance())
     this.#pending.add(range)
-    this.#bootstrapDeadlineMs ??= deps.clock.monotonicMs() + BOOTSTRAP_DELAY_MAX_MS
-    return deps.clock.monotonicMs() < this.#bootstrapDeadlineMs
   }
 
   /** Must run before hibernation drops idle replicas: it finds new leaders among the awake ones. */
   tick(): void {
-    if (this.#context.storage.level === FIRST_LEVEL) return
     this.#track(this.#context.hibernation.awake)
     this.#advance()
   }
@@ -116,23 +111,27 @@ export class LevelGate {
       if (this.#upgrading.size >= CONCURRENT_UPGRADES_MAX) return
       range.driver.confirmBootstrap()
       if (!this.#needsUpgrade(range)) this.#pending.delete(range)
-      else if (!this.#upgrading.has(range)) {
-        const unconfirmed = range.members.filter(({ store }) => !this.admits(store))
-        if (unconfirmed.length === 0) void this.#upgrade(range)
-      }
+      else if (!this.#upgrading.has(range) && this.#mayUpgrade(range)) void this.#upgrade(range)
     }
+  }
+
+  #mayUpgrade(range: Range): boolean {
+    // `filter` asks all members at once.
+    return range.isBelowServingLevel || range.members.filter(({ store }) => !this.admits(store)).length === 0
   }
 
   async #upgrade(range: Range): Promise<void> {
     const { storage, deps } = this.#context
-    this.#upgrading.add(range)
+    const level = range.isBelowServingLevel ? Math.min(SERVING_LEVEL, storage.level) : storage.level
     // A range that already has revisions continues them, regardless of this node's clock.
-    const floor = range.level < featureLevels.revisions ? revisionFloorAt(deps.clock.wallMs()) : 0
-    await range.admin.upgrade({ level: storage.level, floor }).catch(ignoreKvError)
+    const floor = range.level === FIRST_LEVEL ? revisionFloorAt(deps.clock.wallMs()) : 0
+    this.#upgrading.add(range)
+    await range.admin.upgrade({ level, floor }).catch(ignoreKvError)
     this.#upgrading.delete(range)
     // Requeue at the back, so that ranges that keep refusing do not starve the others.
     if (this.#pending.delete(range)) this.#pending.add(range)
-    range.driver.confirmBootstrap()
+    // After a refusal, the next tick retries.
+    if (range.level >= level) this.#advance()
   }
 
   #record(store: StoreId, level: number): void {

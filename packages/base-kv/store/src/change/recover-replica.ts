@@ -1,6 +1,6 @@
 /** The store's part in a recovery (range/src/change/recovery-plan.ts): reopens the replica under a new ID. */
 import { KvError, type RangeId, shortRangeId } from '@base-kv/base'
-import { featureLevels, type ReplicaDescriptor } from '@base-kv/landscape'
+import { type ReplicaDescriptor } from '@base-kv/landscape'
 import { mergedAway, type Neighbour, ownSpans, planRecovery, type Range, revisionFloorAt } from '@base-kv/range'
 import type { StoreContext } from '../store-context.ts'
 import type { StoreParts } from '../store-parts.ts'
@@ -45,13 +45,7 @@ export async function recoverAlone(
 }
 
 const planOf = ({ id: store, storage, deps }: StoreContext, id: RangeId, neighbours: readonly Neighbour[]) =>
-  planRecovery(
-    store,
-    storage.replica(id),
-    storage.log.reader(id),
-    storage.level >= featureLevels.revisions ? revisionFloorAt(deps.clock.wallMs()) : 0,
-    neighbours,
-  )
+  planRecovery(store, storage.replica(id), storage.log.reader(id), revisionFloorAt(deps.clock.wallMs()), neighbours)
 
 /** The most recent replica of each range, here or elsewhere. */
 function newestReplicas({ replicas }: StoreParts, elsewhere: readonly Neighbour[]): Neighbour[] {

@@ -5,7 +5,6 @@
  * at least one therefore sees the other and gives up.
  */
 import { type Boundary, KvError, logIndex, rangeId, type RangeId, shortRangeId, term } from '@base-kv/base'
-import { featureLevels } from '@base-kv/landscape'
 import { initialConfig } from '@base-kv/raft'
 import { emptyRequestTable, encodeState, firstState, REVISION_FLOOR_MAX, revisionFloorAt } from '@base-kv/range'
 import type { ReplicaRegistry } from '../replicas/replica-registry.ts'
@@ -139,14 +138,13 @@ export class RangeRecreator {
     const randomHalf = (): bigint => BigInt(deps.random.below(2 ** 32))
     const id = rangeId(BigInt(epoch), (randomHalf() << 32n) | randomHalf())
     const config = initialConfig([store])
-    const { level } = storage
     const state = encodeState({
       ...firstState(config),
       ver: { high, low: 0 },
       confirmed: true,
       boundary,
-      level,
-      floor: level >= featureLevels.revisions ? floor : 0,
+      level: storage.level,
+      floor,
     })
     logger.warn('re-creating lost keys as an empty range', { range: id })
     const range = await this.#replicas.createFilled(id, {

@@ -54,7 +54,8 @@ export class FollowerReads {
   /** @returns false, without calling `read`, if the read must go to the leader */
   add(range: Range, read: FollowerRead): boolean {
     const { leader } = range
-    if (leader === null || leader === this.#context.id || this.#context.closed) return false
+    if (leader === null || leader === this.#context.id || this.#context.closed || range.isBelowServingLevel)
+      return false
     const follower = this.#follower(range, leader)
     if (!follower.isUsable) {
       const sinceMs = this.#context.deps.clock.monotonicMs() - follower.askedMs

@@ -67,7 +67,11 @@ export const recreateMutants: readonly Mutant[] = [
     bug: 'a re-created range issues revisions again',
     among: 'data-scenarios',
     scenario: 'a re-created range issues higher revisions and does not apply a retry again',
-    edits: inStore('recreate-ranges.ts', 'floor: level >= featureLevels.revisions ? floor : 0', 'floor: 0'),
+    edits: inStore(
+      'recreate-ranges.ts',
+      'level: storage.level,\n      floor,',
+      'level: storage.level,\n      floor: 0,',
+    ),
     seed: 36,
   },
   {

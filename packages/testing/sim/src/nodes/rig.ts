@@ -62,7 +62,7 @@ export class Rig {
     this.wiring.begin()
     for (const machine of machines) heap.after(this.prng.between(0, 500), () => machine.start())
     const { ownership } = this.stage
-    await this.stage.until(TIMEOUT_MS, () => ownership.serving.some(({ state }) => state.confirmed && state.level >= 4))
+    await this.stage.until(TIMEOUT_MS, () => ownership.serving.some(({ state }) => state.confirmed))
     const { replaceDeadAfterMs, votersPerRange = 3, learnersPerRange = 0 } = plan
     if (replaceDeadAfterMs === undefined) return
     await this.ask((admin) => {

@@ -1,7 +1,6 @@
 /** An operator who makes planned changes to a healthy cluster, as the manual says. Each call resolves when its change is complete. */
 import { assert, KvError, type KvErrorCode } from '@base-kv/base'
 import type { RangeView } from '@base-kv/health'
-import { LATEST_LEVEL } from '@base-kv/landscape'
 import { until } from '@base-kv/test-kit'
 import { showError } from '../scripted/calls.ts'
 import { type ClusterNode, NodeCluster, type NodeClusterOptions } from '../scripted/node-cluster.ts'
@@ -15,10 +14,9 @@ const RESTART_MS = 1_500
 const REFUSALS: ReadonlySet<KvErrorCode> = new Set(['TryLater', 'BadVersion', 'BadRequest', 'NotFound'])
 const DECOMMISSIONED_WITHIN_MS = 5 * 60_000
 
-/** Starts a cluster whose nodes support feature levels up to `level`, and waits until all of them serve. */
-export async function startAtLevel(level: number, count: number, options: NodeClusterOptions): Promise<NodeCluster> {
+/** Starts a cluster, and waits until all its nodes serve. */
+export async function startReady(count: number, options: NodeClusterOptions): Promise<NodeCluster> {
   const cluster = new NodeCluster(count, options)
-  for (const node of cluster.nodes) node.supportedLevel = level
   await Promise.all(cluster.nodes.map((node) => node.start()))
   for (const node of cluster.nodes) await untilReady(node)
   return cluster
@@ -72,23 +70,19 @@ export class Operator {
     })
   }
 
-  /** Without a drain, the node hands its ranges over while it stops. It returns with the latest release. */
+  /** Without a drain, the node hands its ranges over while it stops. */
   async restart(node: ClusterNode, { drains }: { readonly drains: boolean }): Promise<void> {
     if (drains) await this.#leave('drain', node)
     await this.#poll(`/node/can-stop?node=${node.name}`, 'canStop')
     await this.#load.exclude(node)
     await node.stop()
     await sleep(RESTART_MS)
-    node.supportedLevel = LATEST_LEVEL
     await this.#start(node)
     if (drains) await this.#put('/node/undrain', { node: node.name })
   }
 
-  /** Restarts every node with the latest release, and enables its feature level. */
-  async upgrade(): Promise<void> {
+  async restartAll(): Promise<void> {
     for (const node of this.#cluster.running) await this.restart(node, { drains: true })
-    await this.#put('/cluster/upgrade', { level: LATEST_LEVEL })
-    await this.#poll('/cluster/upgrade', 'done')
   }
 
   async add(): Promise<void> {

@@ -1,6 +1,5 @@
 /** `--planned`: random planned changes to a healthy cluster with small limits and short pauses. Nothing excuses a failed call or a deposed leader here. */
 import { assert } from '@base-kv/base'
-import { LATEST_LEVEL } from '@base-kv/landscape'
 import { must } from '../checkers/violation.ts'
 import { explain } from '../explain.ts'
 import type { Prng } from '../prng.ts'
@@ -10,7 +9,7 @@ import { chargeForRequestTables } from '../scripted/table-cost.ts'
 import type { Runner } from '../stores/commands.ts'
 import { drawPartSizes, requestTableOf } from '../stores/limits.ts'
 import { EveryCall, LETTERS } from './every-call.ts'
-import { Operator, startAtLevel } from './operator.ts'
+import { Operator, startReady } from './operator.ts'
 import { deposedLeaders, ShortPauses } from './short-pauses.ts'
 
 const CHANGES = 12
@@ -36,7 +35,7 @@ const changes = {
   async decommission(operator, { random, running }) {
     if (running.length > 3) await operator.decommission(random.pick(running))
   },
-  upgrade: (operator) => operator.upgrade(),
+  rollingRestart: (operator) => operator.restartAll(),
 } as const satisfies Record<string, Change>
 
 const FREQUENT = ['split', 'merge', 'move', 'transfer'] as const
@@ -46,8 +45,8 @@ const DRAWN = [...FREQUENT, ...FREQUENT, 'split', 'merge', 'restart', 'restart',
 async function play(hasPauses: boolean): Promise<number> {
   const { random } = currentSimulation().guest
   const tableWrites = random.pick([400, 800])
-  const isUpgraded = random.chance(0.2)
-  const cluster = await startAtLevel(LATEST_LEVEL - Number(isUpgraded), random.pick([3, 3, 4, 5]), {
+  const hasRollingRestart = random.chance(0.2)
+  const cluster = await startReady(random.pick([3, 3, 4, 5]), {
     latencyMs: random.pick([0.5, 2, 5]),
     syncMs: random.pick([0.5, 2, 8]),
     limits: {
@@ -66,7 +65,7 @@ async function play(hasPauses: boolean): Promise<number> {
   load.calls.onFailure = (what) => trace.add('failed', what)
   const operator = new Operator(cluster, load)
   const names: (keyof typeof changes)[] = Array.from({ length: CHANGES }, () => random.pick(DRAWN))
-  if (isUpgraded) names[random.below(CHANGES)] = 'upgrade'
+  if (hasRollingRestart) names[random.below(CHANGES)] = 'rollingRestart'
   for (let left = random.integer(1, 4); left > 0; left--) await changes.split(operator, cluster)
   const pauses = hasPauses ? new ShortPauses(cluster) : null
   const failures: string[] = []

@@ -3,6 +3,7 @@ import { assert, type KvError } from '@base-kv/base'
 import { type ClientDeps, type ClientOptions, type SnapshotClient, openClient } from '@base-kv/client/internal'
 import { environmentNames } from '@base-kv/config'
 import { loadNodeConfig, type NodeConfig, type NodeIoDeps, type RunningNode, startNode } from '@base-kv/daemon'
+import { SERVING_LEVEL } from '@base-kv/landscape'
 import { clusterView, type RangeView } from '@base-kv/health'
 import type { RpcChannel } from '@base-kv/rpc'
 import { until } from '@base-kv/test-kit'
@@ -40,7 +41,7 @@ export class ClusterNode extends SimNode {
   readonly address: string
   /** Overrides the cluster's settings from its next start on. */
   settings: Settings = {}
-  /** From its next start on, models an earlier release that supports feature levels only up to this one. */
+  /** From its next start on, the node enables no feature level above this one. */
   supportedLevel: number | undefined
   readonly admin: NodeAdmin = new NodeAdmin(this)
   /** The identity conflict that ended its latest process. */
@@ -75,10 +76,11 @@ export class ClusterNode extends SimNode {
       const service = options.directory.slice(`${DATA_DIR}/stores/`.length)
       return process.openStorage(options, deps, service === first ? this.machine : this.machine.filesOf(service))
     }
+    const { openingLevel } = this.machine
     const deps = {
       log: process.log,
       onPoison: process.poisoned.bind(process),
-      supportedLevel: this.supportedLevel,
+      supportedLevel: this.supportedLevel ?? (openingLevel < SERVING_LEVEL ? openingLevel : undefined),
       hasNoFormerPeers: this.machine.dead.length === 0,
     }
     const startAdminServer = this.admin.start.bind(this.admin)

@@ -1,4 +1,5 @@
 import { assert, type Clock, type Timers } from '@base-kv/base'
+import { SERVING_LEVEL } from '@base-kv/landscape'
 import type { Range } from '@base-kv/range'
 import { until } from '@base-kv/test-kit'
 import { Prng } from '../prng.ts'
@@ -10,7 +11,14 @@ import type { SimNode } from './sim-node.ts'
 import { currentSimulation } from './simulation.ts'
 
 const NODES_MAX = 32
-const SHARED_OPTIONS: readonly (keyof SimClusterOptions)[] = ['latencyMs', 'syncMs', 'isSteady', 'limits', 'mayDiverge']
+const SHARED_OPTIONS: readonly (keyof SimClusterOptions)[] = [
+  'latencyMs',
+  'syncMs',
+  'isSteady',
+  'limits',
+  'mayDiverge',
+  'level',
+]
 
 export interface SimClusterOptions {
   /** Mean one-way latency. Default: 0.5. */
@@ -26,6 +34,8 @@ export interface SimClusterOptions {
    * the key space. Set this to turn the checks off, if the script breaks one of these invariants on purpose.
    */
   readonly mayDiverge?: boolean
+  /** The feature level at which the stores open and serve, to write the data of a low level. Default: the serving level. */
+  readonly level?: number
 }
 
 export interface Leader<Node> {
@@ -138,7 +148,14 @@ export abstract class SimCluster<Node extends SimNode = SimNode> {
 
 /** Only the script injects faults, so the fields for the nemesis and its workload are unused. */
 function faultFreePlan(
-  { latencyMs = 0.5, syncMs = 1, isSteady = false, limits = {}, mayDiverge = false }: SimClusterOptions,
+  {
+    latencyMs = 0.5,
+    syncMs = 1,
+    isSteady = false,
+    limits = {},
+    mayDiverge = false,
+    level = SERVING_LEVEL,
+  }: SimClusterOptions,
   electionTimeoutMs: number,
 ): Plan {
   return {
@@ -156,5 +173,6 @@ function faultFreePlan(
     isSteady,
     limits,
     mayDiverge,
+    level,
   }
 }

@@ -78,7 +78,7 @@ const storeSituations = [
   'forwarded',
   'replicasCompared',
   'proposalRound',
-  'upgradeLogged',
+  'startedAtLowLevel',
 ] as const
 export type StoreSituation = (typeof storeSituations)[number]
 
@@ -123,7 +123,7 @@ export const nodeSituations = [
 type RareSituation = 'machineStopped' | 'majorityMoved' | 'stoppedAnyway' | 'readAhead'
 
 /** Beside the changes that runs with faults make too. */
-type PlannedChange = 'join' | 'decommission' | 'upgrade'
+type PlannedChange = 'join' | 'decommission' | 'rollingRestart'
 
 export type Counted =
   | PlannedChange

@@ -4,6 +4,7 @@
  * can neither receive nor send.
  */
 import { assert, type Clock, KvError, type Log, type LogFields, type StoreId, type Timers } from '@base-kv/base'
+import { FIRST_LEVEL, SERVING_LEVEL } from '@base-kv/landscape'
 import type { Gateway } from '@base-kv/server'
 import { openStorageOver, type Storage, type StorageDeps, type StorageOptions } from '@base-kv/storage'
 import type { Store } from '@base-kv/store'
@@ -78,7 +79,9 @@ export class Machine implements StoreFiles, ReadDisk {
   store: StoreId
   /** Earlier store IDs of this machine, whose disks were wiped. */
   readonly dead: StoreId[] = []
-  level = 1
+  level = FIRST_LEVEL
+  /** The level that a store records when it opens, as in `openStorage`. Lower it to write the data of a low level. */
+  openingLevel: number
   syncMs: number
   /** Added to every sync. */
   syncDelayMs = 0
@@ -121,6 +124,7 @@ export class Machine implements StoreFiles, ReadDisk {
   constructor(world: SharedWorld<Machine, Process>, number: number, clock: LocalClock, deps: MachineDeps) {
     this.world = world
     this.number = number
+    this.openingLevel = world.plan.level ?? SERVING_LEVEL
     this.clock = clock
     this.deps = deps
     this.store = idOf(number, 0)
@@ -178,7 +182,12 @@ export class Machine implements StoreFiles, ReadDisk {
   /** The files of a further store, which are created on first use. */
   filesOf(service: string): StoreFiles {
     const store = idOf(this.number, this.dead.length, this.otherStores.size + 1)
-    const files = this.otherStores.get(service) ?? { log: new SimDatabase(), data: new SimDatabase(), store, level: 1 }
+    const files = this.otherStores.get(service) ?? {
+      log: new SimDatabase(),
+      data: new SimDatabase(),
+      store,
+      level: FIRST_LEVEL,
+    }
     this.otherStores.set(service, files)
     return files
   }
@@ -218,7 +227,7 @@ export class Machine implements StoreFiles, ReadDisk {
     this.data.wipe()
     this.otherStores.clear()
     this.files.clear()
-    this.level = 1
+    this.level = FIRST_LEVEL
     this.mayBeCorrupt = false
     this.store = idOf(this.number, this.dead.length)
   }
@@ -444,6 +453,7 @@ export class Process implements Actor {
       const passing = plan.hasCompactionDebt ? (DEBT_LIMITS[phase % DEBT_LIMITS.length] as number) : Infinity
       return Math.min(passing, machine.writeLimit)
     }
+    files.level = Math.max(files.level, machine.openingLevel)
     const opened = await openStorageOver(
       {
         log: this.#engine(files.log, 1, null),

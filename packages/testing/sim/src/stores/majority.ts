@@ -1,4 +1,5 @@
 /** Checks that every range commits after a power failure from which only a majority of each configuration returns. */
+import { SERVING_LEVEL } from '@base-kv/landscape'
 import { configVoters } from '@base-kv/raft'
 import { largestMinority } from '../minority.ts'
 import type { Prng } from '../prng.ts'
@@ -40,6 +41,7 @@ function missingCommit({ world, ownership }: Stage): string | null {
       ({ role, term, lastTerm, applied, lastIndex }) => role === 'Leader' && lastTerm === term && applied === lastIndex,
     )
     if (!hasCommitted || state.state !== 'Normal') return `a commit by the live majority of ${id}`
+    if (state.level < SERVING_LEVEL) return `the upgrade of ${id} by its live majority`
   }
   return ownership.hasGap ? 'the end of a merge' : null
 }

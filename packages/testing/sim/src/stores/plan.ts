@@ -43,8 +43,8 @@ export interface Plan extends LinkOptions {
   readonly hasCompactionDebt?: boolean
   /** The mean duration of a read from the disk, which every get or scan needs that misses the write buffer. Default: 0. */
   readonly missMs?: number
-  /** The stores start at the latest feature level, at which any replica can send a snapshot. Default: the first level. */
-  readonly isLatestLevel?: boolean
+  /** The feature level at which the stores open and serve, to write the data of a low level. Default: the serving level. */
+  readonly level?: number
   /**
    * The mean time for which a snapshot's sender pauses before a chunk, so that other events fall into its transfer. The
    * operator then also splits or merges the range.
@@ -121,7 +121,6 @@ export function drawPlan(seed: number, prng: Prng): Plan {
     // No mutant has one of these seeds.
     hasCompactionDebt: seed > 90 && seed % 10 === 3,
     missMs: seed > 90 && seed % 10 === 1 ? 4 : 0,
-    ...(seed > 122 && seed % 4 === 2 && { isLatestLevel: true }),
     ...(seed > 122 && seed % 8 === 2 && { chunkGapMs: electionTimeoutMs }),
     replicaCheckMs: seed < CHECKS_FROM_SEED ? null : 5 * electionTimeoutMs,
     majorityFirst: false,

@@ -2,7 +2,6 @@
  * One store run: clients and an operator work under the seed's faults, with checks after every event. Then the faults end and
  * the cluster must become healthy.
  */
-import { LATEST_LEVEL } from '@base-kv/landscape'
 import { checkLinearizability, type RegisterOperation } from '@base-kv/test-kit'
 import { Violation } from '../checkers/violation.ts'
 import { Client, type Records } from './client.ts'
@@ -17,8 +16,7 @@ import { type Outcome, Stage, type StageOptions } from './stage.ts'
 import { HealthCheck } from './health.ts'
 import { Connections } from './wires.ts'
 import { Prng } from '../prng.ts'
-import type { Process } from './machine.ts'
-import { RollingUpgrade } from './rolling-upgrade.ts'
+import { LowLevelStart } from './low-level.ts'
 
 export interface StoresResult extends Outcome {
   readonly operations: number
@@ -26,8 +24,8 @@ export interface StoresResult extends Outcome {
 
 /** No timeout takes minutes: a new member whose store has died is abandoned after 15 seconds. */
 const RECOVERY_MS_MAX = 2 * 60_000
-/** Every seed that is a multiple of this includes a rolling upgrade. */
-const UPGRADE_EVERY = 4
+/** Every seed that is a multiple of this begins below the serving level. */
+const LOW_LEVEL_EVERY = 4
 
 /** @param write receives the trace, line by line */
 export async function runStoresSeed(
@@ -38,22 +36,15 @@ export async function runStoresSeed(
   const stage = new Stage(seed, write, { draw, eventsMax: 2_000_000, recoveryMsMax: RECOVERY_MS_MAX })
   const connections = new Connections(stage.world, stage.prng.fork())
   const records: Records = { book: new KeyBook(stage.plan.keys), lists: new Lists(), registers: [] }
-  const upgrade = seed % UPGRADE_EVERY === 0 ? new RollingUpgrade(stage.world, new Prng(seed)) : null
-  const outcome = await stage.play(() => live(stage, connections, records, upgrade))
+  const outcome = await stage.play(() => live(stage, connections, records, seed))
   return { ...outcome, operations: records.registers.length + records.lists.count }
 }
 
-async function live(
-  stage: Stage,
-  connections: Connections,
-  records: Records,
-  upgrade: RollingUpgrade | null,
-): Promise<number> {
+async function live(stage: Stage, connections: Connections, records: Records, seed: number): Promise<number> {
   const { world, plan, prng, ownership } = stage
   const { machines, heap, trace } = world
-  const open = upgrade ? async (process: Process) => upgrade.watch(process, await openStore(process)) : openStore
-  for (let number = 0; number < plan.stores; number++) stage.addMachine(number, { open })
-  if (plan.isLatestLevel) for (const machine of machines) machine.level = LATEST_LEVEL
+  for (let number = 0; number < plan.stores; number++) stage.addMachine(number, { open: openStore })
+  const lowLevel = seed % LOW_LEVEL_EVERY === 0 ? new LowLevelStart(world, new Prng(seed)) : null
   const nemesis = new StoreNemesis(world, prng.fork(), connections, ownership)
   const operator = new Operator(world, prng.fork(), records.book)
   if (plan.chunkGapMs) world.delegatedCopyBegan = (range) => heap.after(1, () => operator.reshape(range))
@@ -72,7 +63,7 @@ async function live(
   for (const client of clients) client.begin()
   nemesis.begin()
   operator.begin()
-  upgrade?.begin()
+  if (!plan.majorityFirst) lowLevel?.stopDuringFaults()
   const prober = new Prober(world, prng.fork(), records)
   prober.begin()
   await stage.runUntil(heap.now + plan.faultyMs)
@@ -80,11 +71,14 @@ async function live(
   for (const client of clients) client.stop()
   prober.stop()
   operator.stop()
-  if (plan.majorityFirst) await commitWithMajority(stage, nemesis, prng.fork())
+  if (plan.majorityFirst) {
+    lowLevel?.stop()
+    await commitWithMajority(stage, nemesis, prng.fork())
+  }
   nemesis.stop()
   const whole = new HealthCheck(world, ownership, records, prng.fork())
   const recovery = await stage.recover(
-    () => upgrade?.missing() ?? whole.missing(),
+    () => whole.missing(),
     () => whole.text,
   )
   await stage.replicas.compare(machines)

@@ -1,6 +1,5 @@
 /** Runs the scripted scenarios of reads, transactions, watch, expiry and maintenance from the command line. */
 import { assert } from '@base-kv/base'
-import { until } from '@base-kv/test-kit'
 import { Violation } from '../../checkers/violation.ts'
 import { explain } from '../../explain.ts'
 import type { Mutant } from '../../mutants.ts'
@@ -55,7 +54,6 @@ export async function playScenario(scenario: Scenario): Promise<void> {
     throw new Violation('progress', 'the scenario timed out')
   }, TIMEOUT_MS)
   const cluster = await startNodes(3, { settings: noBalancers })
-  await until('the range is upgraded', () => cluster.nodes.every(({ range }) => range.level >= 2))
   const [first, second, third] = cluster.nodes
   assert(first !== undefined && second !== undefined && third !== undefined, 'the cluster has three nodes')
   await scenario(cluster, [first, second, third])

@@ -107,14 +107,12 @@ export async function recoverAndCheck(lost: readonly Machine[], rig: Rig): Promi
   await rig.wait(prng.between(500, 6_000))
   const floors = new Map(Array.from(LETTERS, (letter) => [letter, survivingCount(counterOf(letter), rig)]))
   world.trace.add('surviving', JSON.stringify([...floors]), text())
-  // If the survivors were wiped too, the feature level is lost with the data, and increments wait for `cluster upgrade`.
-  const isEmpty = replicasOf(rig).length === 0
   const tableBytes = prng.pick(TABLE_SIZES)
   if (tableBytes > 0) world.coverage.add('recoveredLargeTables')
   for (const machine of rig.machines) machine.tableBytes = tableBytes
   const outcome = await recover(lost, rig)
   for (const machine of rig.machines) machine.tableBytes = 0
-  if (outcome === 'nothing left' || isEmpty) return
+  if (outcome === 'nothing left') return
 
   const client = await rig.complete('opening a client', async () => rig.openClient({ timeoutMs: 30_000 }))
   const forEach = (what: string, work: (letter: string) => Promise<unknown>) =>
