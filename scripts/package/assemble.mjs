@@ -15,7 +15,7 @@ const OMITTED = /\.(?:map|tsbuildinfo|cjs)$|(?:^|\/)\./
 const WORKSPACE_IMPORT = /(\b(?:from|import)\s*\(?\s*)(['"])@base-kv\/([\w-]+)(?:\/(internal))?\2/g
 /** Node does not strip types under node_modules, so the TypeScript samples also ship compiled, as `base-kv/examples/NAME`. */
 const EXAMPLES = {
-  'leaders-at-home': 'packages/balance/leaders-at-home/src/index.ts',
+  'leaders-at-home': 'examples/leaders-at-home/leaders-at-home.ts',
   'service-discovery': 'examples/service-discovery/discovery.ts',
   'work-queue': 'examples/work-queue/queue.ts',
 }

@@ -92,7 +92,7 @@ test('a plugin that conflicts with range-leader yields, and enable, status, why 
     const mine = join(cluster.nodeFolder(name), 'node_modules', 'mine')
     mkdirSync(mine, { recursive: true })
     writeFileSync(join(mine, 'package.json'), '{"name":"mine","exports":"./index.mjs"}')
-    const sample = new URL('../../packages/balance/leaders-at-home/dist/index.js', import.meta.url)
+    const sample = new URL('../../dist/examples/leaders-at-home.js', import.meta.url)
     writeFileSync(join(mine, 'index.mjs'), `export { plugin } from '${sample.href}'`)
     const attributes = name === 'n2' ? { home: 'yes' } : {}
     cluster.startNode(name, { settings: { plugins: ['npm:mine#plugin'], kvStoreConfig: { attributes } } })

@@ -115,7 +115,7 @@ test('the README examples and the samples compile under tsc --strict', async () 
   })
   expect(examples.length).toBeGreaterThanOrEqual(4)
   for (const path of [
-    'packages/balance/leaders-at-home/src/index.ts',
+    'examples/leaders-at-home/leaders-at-home.ts',
     'examples/service-discovery/discovery.ts',
     'examples/work-queue/queue.ts',
   ]) {

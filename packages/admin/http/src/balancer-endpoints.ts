@@ -1,7 +1,8 @@
 /** Inspects and controls the balancers of the whole cluster. */
 import { Type } from '@sinclair/typebox'
-import { coerceQuantities, KvError, nearest } from '@base-kv/base'
+import { KvError, nearest } from '@base-kv/base'
 import type { BalancerState, Change, Changed, NamedBalancer } from '@base-kv/control'
+import { coerceRules } from '@base-kv/runtime/internal'
 import type { AdminNode } from './admin-node.ts'
 import { DEFAULT_STORE, endpoint, isOn } from './endpoint.ts'
 import { landscapeOf } from './landscape-endpoints.ts'
@@ -179,7 +180,7 @@ export const balancerEndpoints = [
       const balancer = balancerOf(node, given)
       // An invalid value is left to the balancer, whose 422 names the values that the rule allows.
       if (bodyError && !(bodyError instanceof FieldError)) throw bodyError
-      return change(node, balancer, { rules: coerceQuantities(body) })
+      return change(node, balancer, { rules: coerceRules(body) })
     },
   }),
 

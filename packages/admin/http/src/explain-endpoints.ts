@@ -1,8 +1,9 @@
 /** What the balancers see, why they act or do not, and what they would do in another situation. */
 import { Type } from '@sinclair/typebox'
-import { type Boundary, coerceQuantities, KvError, type StoreId } from '@base-kv/base'
+import { type Boundary, KvError, type StoreId } from '@base-kv/base'
 import { type Command, LOAD_SCALES_MS } from '@base-kv/landscape'
 import { type Inspector, NEW_NODES_MAX, type Projection, type Usage, WHAT_IF_MAX_MS } from '@base-kv/control'
+import { coerceRules } from '@base-kv/runtime/internal'
 import type { AdminNode } from './admin-node.ts'
 import { askHost } from './ask-host.ts'
 import { balancerOf, invalidRules, ruleOverrides } from './balancer-endpoints.ts'
@@ -218,7 +219,7 @@ export const explainEndpoints = [
         return override
       }
       for (const [name, rules] of Object.entries(body.rules ?? {}))
-        overrideOf(name).rules = { ...overrideOf(name).rules, ...coerceQuantities(rules) }
+        overrideOf(name).rules = { ...overrideOf(name).rules, ...coerceRules(rules) }
       for (const name of body.enable ?? []) overrideOf(name).disable = false
       for (const name of body.disable ?? []) {
         if (overrideOf(name).disable === false)

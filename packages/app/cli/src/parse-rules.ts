@@ -1,12 +1,5 @@
-import {
-  coerceQuantities,
-  coerceQuantity,
-  isZonesRule,
-  KvError,
-  nearest,
-  refuseDuplicateFields,
-  ZONES_RULE,
-} from '@base-kv/base'
+import { coerceQuantity, KvError, nearest, refuseDuplicateFields } from '@base-kv/base'
+import { coerceRules, isZonesRule, ZONES_RULE } from '@base-kv/runtime/internal'
 
 export type RuleValue = number | string[]
 
@@ -20,7 +13,7 @@ const ruleOf = (name: string): string => name.replace(/^.*[.:]/, '')
 export function parseRules(text: string): [string, RuleValue][] {
   const [, name, value = ''] = /^([^={]+)=(.*)$/s.exec(text) ?? []
   if (name !== undefined) return [[name, ruleValue(name, value)]]
-  const rules = Object.entries(coerceQuantities(jsonObject(text)))
+  const rules = Object.entries(coerceRules(jsonObject(text)))
   if (rules.length === 0)
     throw new KvError('BadRequest', `"${text}" is not a valid rule`, {
       hint: 'use name=value, such as votersPerRange=5',

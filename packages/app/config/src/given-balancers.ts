@@ -3,7 +3,8 @@
  * once third-party packages are loaded.
  */
 import { type Document, isMap, isScalar, isSeq, type Node, parseDocument, type Scalar } from 'yaml'
-import { coerceQuantity, isZonesRule } from '@base-kv/base'
+import { coerceQuantity } from '@base-kv/base'
+import { isZonesRule } from '@base-kv/runtime/internal'
 import { expandYaml } from './expand-yaml.ts'
 import type { Origin } from './origin.ts'
 import type { GivenBalancer } from './setting-spec.ts'

@@ -28,6 +28,7 @@ export { type Failure, type GuardedRanges, type Obstacle, RangeGuards } from './
 export { currentWorkOf, leaderWorkOf, rangeUsage, rateOf, replicaLoadOf, replicaWorkOf } from './range-usage.ts'
 export { sustainedWorkOf, windowWorkOf, workOf } from './range-usage.ts'
 export type { LoadMeasure, RangeUsage, RangeWork } from './range-usage.ts'
+export { coerceRules, isZonesRule, ZONES_RULE } from './rule-values.ts'
 export { ambiguitiesOf, effectiveRules, initialRules, payloadProblems, problemsOf, rulesByKey } from './rules.ts'
 export { type AnyRuleSpec, type ListRuleSpec, type RuleProblem, validRules } from './rules.ts'
 export {

@@ -44,25 +44,15 @@ export function parseSizeBytes(text: string): number | undefined {
 
 export const isDurationName = (name: string): boolean => /(Ms|InMS)$/.test(name)
 
-/** The only rule whose value is a list of names. All others take numbers. */
-export const ZONES_RULE = 'preferredZones'
-
-/** Its value stays text, because a zone may be called `01`. What-if puts the balancer's name before that of the rule. */
-export const isZonesRule = (name: string): boolean => name.split(/[.:]/).at(-1) === ZONES_RULE
-
 /**
  * Converts the text of a numeric setting, rule or field, whose name says which units it takes. Any other value is returned
  * unchanged, for validation to reject.
  */
 export function coerceQuantity(name: string, value: unknown): unknown {
-  if (typeof value !== 'string' || isZonesRule(name)) return value
+  if (typeof value !== 'string') return value
   if (isDurationName(name)) return parseDurationMs(value, 'ms') ?? value
   return (/bytes|size/i.test(name) ? parseSizeBytes(value) : parseNumber(value)) ?? value
 }
-
-/** Applies `coerceQuantity` to each field. */
-export const coerceQuantities = (fields: Readonly<Record<string, unknown>>): Record<string, unknown> =>
-  Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, coerceQuantity(name, value)]))
 
 /** Rounded for reading: "0 B", "1.5 KiB", "20 MiB". */
 export function formatSize(bytes: number): string {

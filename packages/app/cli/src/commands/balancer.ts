@@ -1,6 +1,7 @@
 /** balancer list, state, enable, disable, rules, plan and log, through the admin API. */
-import { KvError, toKvError, ZONES_RULE } from '@base-kv/base'
+import { KvError, toKvError } from '@base-kv/base'
 import { shortStore } from '@base-kv/health'
+import { ZONES_RULE } from '@base-kv/runtime/internal'
 import { callAdmin, type Read } from '../call-admin.ts'
 import type { ClientFlags } from '../client-options.ts'
 import { printWarning } from '../output/print-warning.ts'

@@ -1,5 +1,5 @@
 /** Feeds the health model with what this node knows. */
-import { type Clock, ZONES_RULE } from '@base-kv/base'
+import type { Clock } from '@base-kv/base'
 import {
   assessHealth,
   brokerProblems,
@@ -14,7 +14,7 @@ import {
 import { highestLevel, supportedLevelOf } from '@base-kv/landscape'
 import type { BrokerMonitor } from '@base-kv/pubsub'
 import type { DescribedStore, LandscapeStore, Overlay } from '@base-kv/overlay'
-import { movesOfAspect } from '@base-kv/runtime/internal'
+import { movesOfAspect, ZONES_RULE } from '@base-kv/runtime/internal'
 import type { NodePeers } from '@base-kv/server'
 import type { BalancerControl, BalancerState } from '@base-kv/control'
 import type { NodeConfig } from '../config/index.ts'

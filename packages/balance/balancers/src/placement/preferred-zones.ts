@@ -1,7 +1,7 @@
 /** The rule `preferredZones` of `range-leader`: the zones that should hold the leaders, the best first. */
-import { type StoreId, ZONES_RULE } from '@base-kv/base'
+import type { StoreId } from '@base-kv/base'
 import { supportsPreferredZones } from '@base-kv/landscape'
-import type { Finding, ListRuleSpec, View } from '@base-kv/runtime/internal'
+import { type Finding, type ListRuleSpec, type View, ZONES_RULE } from '@base-kv/runtime/internal'
 
 /** The list is gossiped as one value, and in the balancer state of every store. */
 const ZONES_MAX = 8

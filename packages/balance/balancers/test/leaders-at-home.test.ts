@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals'
 import { customFactory, initialRules } from '@base-kv/runtime/internal'
 import { BalancerHarness, ModelCluster } from '@base-kv/test-kit'
-import { leadersAtHome } from '../src/index.ts'
+import { leadersAtHome } from '../../../../examples/leaders-at-home/leaders-at-home.ts'
 
-const factory = customFactory('npm:@base-kv/leaders-at-home#leadersAtHome', leadersAtHome)
+const factory = customFactory('npm:base-kv/examples/leaders-at-home#leadersAtHome', leadersAtHome)
 
 function cluster(): { model: ModelCluster; looking: BalancerHarness<unknown> } {
   const model = new ModelCluster(3)
