@@ -235,7 +235,7 @@ const canRun = hasTools('the chart on Kubernetes', ['helm', 'kubectl', 'flock', 
       const replicasOn = async (name: string) => (await health()).nodes.find((node) => node.name === name)!.replicas
       outputOf(await helm('replicaCount=3'))
       await settled(3)
-      const founders = [0, 1, 2].map(pod)
+      const firstPods = [0, 1, 2].map(pod)
       using kv = client()
       await kv.put('greeting', 'hello')
 
@@ -263,7 +263,7 @@ const canRun = hasTools('the chart on Kubernetes', ['helm', 'kubectl', 'flock', 
       await waitFor('db-3 holds a replica again', async () => (await replicasOn('db-3')) === 1)
 
       expect(Buffer.from((await kv.get('greeting'))!).toString()).toBe('hello')
-      expect(founders.map(({ isTerminating }) => isTerminating)).toEqual([false, false, false])
+      expect(firstPods.map(({ isTerminating }) => isTerminating)).toEqual([false, false, false])
     },
     TEST_TIMEOUT_MS,
   )

@@ -1,4 +1,4 @@
-/** The node that founded a cluster loses its disk, and starts again with the same settings. */
+/** The node that bootstrapped a cluster loses its disk, and starts again with the same settings. */
 import { describe, expect } from '@jest/globals'
 import type { ClusterHealth } from '@base-kv/health'
 import { type ClusterNode, NodeCluster, sleep, test, text } from '@base-kv/sim/nodes'

@@ -23,7 +23,7 @@ export interface OverlayOptions {
   /** Where operator overrides are stored; absent: in memory only. */
   readonly proposalsFile?: DurableFile
   /** Bootstrap of this node's services; absent: this node takes no part. */
-  readonly founding?: Omit<FirstRangesOptions, 'host'>
+  readonly bootstrap?: Omit<FirstRangesOptions, 'host'>
 }
 
 export interface OverlayDeps {

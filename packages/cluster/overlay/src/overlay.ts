@@ -112,12 +112,12 @@ export class Overlay {
         (deps.openChannel ?? openChannel)(to, { ...channelOptions, resolvedFrom: this.#seeds.nameOf(to) }),
       nowMs,
     })
-    const { proposalsFile, founding } = options
+    const { proposalsFile, bootstrap } = options
     this.#overridesFile = proposalsFile
       ? new OverridesFile(proposalsFile, { timers: deps.timers, log: this.#log })
       : undefined
     this.#seeds = new SeedNames(options.seeds)
-    this.#firstRanges = founding && this.#createFirstRanges(founding)
+    this.#firstRanges = bootstrap && this.#createFirstRanges(bootstrap)
     const { swim, replicator } = this.#core
     this.#overrides = new Overrides({
       replicator,
@@ -397,10 +397,10 @@ export class Overlay {
     return bytes
   }
 
-  #createFirstRanges(founding: Omit<FirstRangesOptions, 'host'>): FirstRanges {
+  #createFirstRanges(bootstrap: Omit<FirstRangesOptions, 'host'>): FirstRanges {
     const { swim } = this.#core
     return new FirstRanges(
-      { ...founding, host: this.#options.host },
+      { ...bootstrap, host: this.#options.host },
       {
         clock: this.#deps.clock,
         random: this.#deps.random,

@@ -15,7 +15,7 @@ const service = 'kv.store'
 
 test.each([
   [
-    'questions of founders',
+    'bootstrap questions',
     [
       encodeRequest({ host, service, question: { kind: 'ask' } }),
       encodeRequest({ host, service, question: { kind: 'accept', ballot, first } }),
@@ -23,7 +23,7 @@ test.each([
     decodeRequest,
   ],
   [
-    'answers of founders',
+    'bootstrap answers',
     [
       encodeResponse({
         host,
@@ -66,7 +66,7 @@ test('bootstrap requests', async () => {
       address: '127.0.0.1:1',
       seeds: [],
       secret: null,
-      founding: { expect: 3, file, services: [hosted] },
+      bootstrap: { expect: 3, file, services: [hosted] },
     },
     {
       clock: { monotonicMs: () => (nowMs += 0.01), wallMs: () => nowMs },
@@ -85,7 +85,7 @@ test('bootstrap requests', async () => {
     { kind: 'decided', first },
   ] as const
   const { inputs, refused } = await fuzz({
-    name: 'requests of founders',
+    name: 'bootstrap requests',
     corpus: questions.map((question) => encodeRequest({ host, service, question })),
     // A broken invariant is never answered.
     take: (question) =>

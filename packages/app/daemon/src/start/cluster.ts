@@ -224,7 +224,7 @@ function overlayOptions(node: NodeContext, local: Local, bootstrap: ClusterLevel
     secret: config.cluster.secret,
     deadKeptMs: config.cluster.deadKeptMs,
     proposalsFile: io.keptFile(join(config.dataDir, 'proposals.json')),
-    founding: {
+    bootstrap: {
       expect,
       formerPeersWaitMs: node.hasNoFormerPeers ? 0 : FORMER_PEERS_WAIT_MS,
       isNewCluster: () => !identity.knowsAnyEpoch,

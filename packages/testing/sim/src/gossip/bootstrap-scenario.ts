@@ -7,8 +7,8 @@ import type { GossipResult, GossipScenario } from './gossip-scenarios.ts'
 
 const FIRST_MINUTE_MS = 60_000
 
-export const founding: GossipScenario = {
-  name: 'founding',
+export const bootstrap: GossipScenario = {
+  name: 'bootstrap',
   promise: 'empty nodes bootstrap exactly one first range',
   run(seed, scale) {
     const runs = scale === 'test' ? 200 : 5_000
@@ -65,7 +65,7 @@ function firstMinute(seed: number): GossipResult {
     return 2 * voters.filter((store) => stores.has(store)).length <= voters.length
   }
   const settled = (): boolean => {
-    const [first] = [...world.nodes.values()].flatMap(({ founding: { first: one } }) => one ?? [])
+    const [first] = [...world.nodes.values()].flatMap(({ bootstrapper: { first: one } }) => one ?? [])
     // A decision that was lost with a majority of its disks was never confirmed, and needs an operator.
     if (first && world.confirmed.size === 0 && lost(first.voters)) return true
     if (world.confirmed.size === 0) return false
@@ -78,13 +78,13 @@ function firstMinute(seed: number): GossipResult {
     if (new Set(voters).size !== expect) return fail(`the first range has ${voters.length} voters`)
   }
   if (!Number.isFinite(tookMs)) {
-    const waits = [...world.nodes.values()].map((one) => `${one.disk.address} ${one.founding.waitsFor}`)
+    const waits = [...world.nodes.values()].map((one) => `${one.disk.address} ${one.bootstrapper.waitsFor}`)
     return fail(`nothing has begun: expect ${expect}, seeds ${seeds.join()}; ${waits.join('; ')}`)
   }
   return { violation: null, metrics: { ...metrics, tookMs } }
 }
 
-const knows = ({ founding: { first, joins }, disk }: BootstrapNode): boolean =>
+const knows = ({ bootstrapper: { first, joins }, disk }: BootstrapNode): boolean =>
   first !== null || joins !== null || disk.replica !== null
 
 interface Scene {

@@ -26,7 +26,7 @@ export interface Disk {
 
 export interface BootstrapNode {
   readonly member: GossipMember
-  readonly founding: Bootstrapper
+  readonly bootstrapper: Bootstrapper
   readonly disk: Disk
   // When the last submitted write completes. Writes complete in order.
   diskFreeAtMs: number
@@ -61,7 +61,7 @@ export class BootstrapWorld extends GossipWorld {
     const disk = this.disks.get(address) ?? this.#emptyDisk(address)
     const member = this.start(address, seeds)
     const { swim } = member.core
-    const founding = new Bootstrapper(
+    const bootstrapper = new Bootstrapper(
       { host: member.host, store: disk.store, expect, promises: disk.promises },
       {
         random: this.prng.fork(),
@@ -72,12 +72,12 @@ export class BootstrapWorld extends GossipWorld {
         newRange: () => rangeId(++this.#ranges, 0n),
       },
     )
-    const node: BootstrapNode = { member, founding, disk, diskFreeAtMs: 0 }
+    const node: BootstrapNode = { member, bootstrapper, disk, diskFreeAtMs: 0 }
     this.nodes.set(address, node)
     const tick = (): void => {
       if (member.state === 'down') return
       if (member.state === 'up') {
-        founding.tick(this.heap.now)
+        bootstrapper.tick(this.heap.now)
         this.#ask(node)
         this.#follow(node)
       }
@@ -105,20 +105,20 @@ export class BootstrapWorld extends GossipWorld {
   }
 
   #ask(node: BootstrapNode): void {
-    for (const asked of node.founding.take()) this.#deliverRequest(node, asked)
+    for (const asked of node.bootstrapper.take()) this.#deliverRequest(node, asked)
   }
 
   #deliverRequest(from: BootstrapNode, { to, round, question }: OutgoingRequest): void {
     const there = this.host(to)
     if (!there) return
     const answerArrives = (answer: ReturnType<Bootstrapper['hear']>): void => {
-      from.founding.answered(round, to, answer)
+      from.bootstrapper.answered(round, to, answer)
       this.#ask(from)
     }
     this.#message(from.member, there, () => {
       const node = this.nodes.get(there.address)
       if (node?.member !== there) return
-      const answer = node.founding.hear(question)
+      const answer = node.bootstrapper.hear(question)
       this.#write(node, () => this.#message(there, from.member, () => answerArrives(answer)))
     })
   }
@@ -130,7 +130,7 @@ export class BootstrapWorld extends GossipWorld {
 
   /** Runs `then` once all promises made so far are durable, unless the process ends first. */
   #write(node: BootstrapNode, then: () => void): void {
-    const { promises } = node.founding
+    const { promises } = node.bootstrapper
     if (node.disk.promises === promises) return then()
     node.diskFreeAtMs = Math.max(this.heap.now, node.diskFreeAtMs) + this.prng.between(0.1, this.diskMaxMs)
     this.heap.after(node.diskFreeAtMs - this.heap.now, () => {
@@ -141,8 +141,8 @@ export class BootstrapWorld extends GossipWorld {
   }
 
   /** Creates the decided replica, and makes the other voters create theirs, as vote requests do. */
-  #follow({ founding, disk, member }: BootstrapNode): void {
-    const { first } = founding
+  #follow({ bootstrapper, disk, member }: BootstrapNode): void {
+    const { first } = bootstrapper
     if (!first || disk.replica || !first.voters.includes(disk.store)) return
     const late = first.voters[0] === disk.store ? 0 : LATE_MS
     this.heap.after(late, () => {

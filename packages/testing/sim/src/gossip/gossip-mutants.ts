@@ -183,7 +183,7 @@ export const gossipMutants: readonly GossipMutant[] = [
         replace: '',
       },
     ],
-    scenario: 'founding',
+    scenario: 'bootstrap',
     seed: 3,
   },
   {
@@ -197,7 +197,7 @@ export const gossipMutants: readonly GossipMutant[] = [
         replace: 'this.#promises = emptyAcceptorState',
       },
     ],
-    scenario: 'founding',
+    scenario: 'bootstrap',
     seed: 13,
   },
   {
@@ -211,7 +211,7 @@ export const gossipMutants: readonly GossipMutant[] = [
         replace: 'const first = {',
       },
     ],
-    scenario: 'founding',
+    scenario: 'bootstrap',
     seed: 2,
   },
   {
@@ -225,7 +225,7 @@ export const gossipMutants: readonly GossipMutant[] = [
         replace: 'return 2 * found > silent * 0',
       },
     ],
-    scenario: 'founding',
+    scenario: 'bootstrap',
     seed: 14,
   },
 ]
