@@ -94,7 +94,7 @@ for (const [folder, spec] of Object.entries(packages)) {
         outDir: 'dist',
         tsBuildInfoFile: 'dist/tsconfig.tsbuildinfo',
         ...(spec.pure ? { types: [] } : {}),
-        ...(spec.browser ? { lib: ['es2023', 'dom'], types: [], jsx: 'react-jsx', jsxImportSource: 'preact' } : {}),
+        ...(spec.browser ? { lib: ['es2026', 'dom'], types: [], jsx: 'react-jsx', jsxImportSource: 'preact' } : {}),
       },
       include: ['src'],
       references: own,

@@ -274,7 +274,7 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
       '<img src=x>/ 1 4 B',
       'a 4 B –',
       'a␣ 4 B –',
-      'app/ 1,000+ 3.91 KiB+',
+      'app/ 1,000+ 3.9 KiB+',
       'a\\u{a0} 4 B –',
       'zoo/ 60 240 B',
     ])

@@ -1,11 +1,11 @@
 /** The selected service and its placement, which every view shares. */
+import { shortRangeId } from '@base-kv/base'
 import { createContext } from 'preact'
 import { useContext } from 'preact/hooks'
 import type { PlacedRange, Placement } from '@base-kv/history'
 import { type Polled, usePoll } from './api/hooks.ts'
 import { request, storePath } from './api/request.ts'
 import { compareNames } from './format.ts'
-import { shortRangeId } from './range-ids.ts'
 
 const POLL_MS = 400
 /** A paused node keeps its connections open, so only a timeout reveals it. */

@@ -1,19 +1,22 @@
 /** Keys in the API's notation: UTF-8 text, `hex:…` or `base64:…`. */
 import type { PlacedRange } from '@base-kv/history'
 
-/** One character for each byte, so that strings compare in key order. Undefined if the notation is invalid. */
-export function keyBytes(key: string): string | undefined {
-  if (key.startsWith('hex:')) {
-    if (!/^hex:(?:[\da-fA-F]{2})*$/.test(key)) return undefined
-    return key.slice(4).replace(/../g, (pair) => String.fromCharCode(Number.parseInt(pair, 16)))
-  }
-  if (!key.startsWith('base64:'))
-    return Array.from(new TextEncoder().encode(key), (byte) => String.fromCharCode(byte)).join('')
+/** Undefined if the notation is invalid. */
+export function parseNotation(notation: string): Uint8Array<ArrayBuffer> | undefined {
   try {
-    return atob(key.slice(7))
+    if (notation.startsWith('hex:')) return Uint8Array.fromHex(notation.slice(4))
+    return notation.startsWith('base64:')
+      ? Uint8Array.fromBase64(notation.slice(7))
+      : new TextEncoder().encode(notation)
   } catch {
     return undefined
   }
+}
+
+/** One character for each byte, so that strings compare in key order. Undefined if the notation is invalid. */
+export function keyBytes(key: string): string | undefined {
+  const bytes = parseNotation(key)
+  return bytes && Array.from(bytes, (byte) => String.fromCharCode(byte)).join('')
 }
 
 /** @param ranges in key order */

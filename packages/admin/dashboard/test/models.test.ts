@@ -1,15 +1,15 @@
 import { expect, test } from '@jest/globals'
 import * as fc from 'fast-check'
-import { rangeId, shortRangeId as cliRangeId, showBytes } from '@base-kv/base'
+import { showBytes } from '@base-kv/base'
 import type { ClusterHealth } from '@base-kv/health'
 import type { Placement } from '@base-kv/history'
-import { bytes, duration, ruleValue } from '../src/format.ts'
+import { bytes, ruleValue } from '../src/format.ts'
 import { cellAt, heatModel } from '../src/heat/heat-model.ts'
 import { viewOf, zoomed } from '../src/heat/heat-view.ts'
 import { keyBytes, keyLabel, rangeOfKey } from '../src/keys.ts'
 import { nodeUrl } from '../src/node-url.ts'
 import { headline } from '../src/overview/headline.ts'
-import { searchForKey, shortRangeId } from '../src/range-ids.ts'
+import { searchForKey } from '../src/range-ids.ts'
 import { selectRanges } from '../src/ranges/select-ranges.ts'
 
 /** Any code point except a surrogate. fast-check's `unit: 'binary'` takes seconds to set up. */
@@ -71,9 +71,8 @@ test('the heat map marks a split, and fills only the gap before the first measur
   expect(model.cells.filter(({ isSplit }) => isSplit)).toMatchObject([{ atMs: 10_000, row: 1 }])
 })
 
-test('durations and rule values have human units', () => {
-  expect([0.25, 3_750, 90_000, 2_591_960_000].map(duration)).toEqual(['0.25 ms', '3.75 s', '1 min 30 s', '30 days'])
-  expect([222_600, 3_599_900, 5_400_000].map(duration)).toEqual(['3 min 43 s', '1 h', '1 h 30 min'])
+test('rule values have human units', () => {
+  expect(ruleValue('coldForMs', 90_000)).toBe('1 min 30 s')
   expect(ruleValue('maxSizePerRange', 67_108_864)).toBe('64 MiB')
 })
 
@@ -101,13 +100,6 @@ test('a zoomed heat map keeps the range that covered its keys before a split, an
     { row: 1, load: 2, isUnavailable: true },
   ])
   expect(zoomed(map.keys, view.keys, { center: undefined, factor: 2 })).toEqual({ from: '', to: '' })
-})
-
-test('short range IDs are those of the CLI', async () => {
-  const part = fc.oneof(fc.bigInt(0n, 2n ** 64n - 1n), fc.bigInt(0n, 10n ** 9n))
-  await fc.assert(
-    fc.property(part, part, (epoch, id) => shortRangeId(rangeId(epoch, id)) === cliRangeId(rangeId(epoch, id))),
-  )
 })
 
 test('search finds a range by either ID, and the range of a key that looks like an ID', () => {

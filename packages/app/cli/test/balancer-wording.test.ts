@@ -52,7 +52,7 @@ test('a split for load is explained in real units, and the JSON keeps the intern
   expect(JSON.parse(await ok(c, 'balancer plan')).idle).toContainEqual(
     expect.objectContaining({
       reason: expect.stringMatching(
-        /^range r0: the range serves \d\d keys\/s.* \d+%.* must last \d+ s to justify a split/,
+        /^range r0: the range serves \d\d keys\/s.* \d+%.* must last \d+ (s|min|min \d+ s) to justify a split/,
       ),
       figures: expect.objectContaining({ loadBefore: expect.any(Number), cost: expect.any(Number) }),
     }),

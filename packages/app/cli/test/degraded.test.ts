@@ -47,7 +47,7 @@ const symptoms: Record<string, Symptom> = {
   },
   'a slow disk': {
     inject: (_, n3) => (n3.disk.slow(800), () => n3.disk.repair()),
-    status: /node n3 has a slow disk: a sync takes 0.8 s/,
+    status: /node n3 has a slow disk: a sync takes 800 ms/,
   },
   'a blocked apply': {
     async inject(c, n3) {

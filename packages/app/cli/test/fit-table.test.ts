@@ -80,7 +80,7 @@ test('the health report shows each copy, with its size and time left if they are
     { ...copy, totalBytes: null, leftMs: null },
   ]
   const text = showHealth({ summary: 'healthy', problems: [], nodes: [], copies } as unknown as ClusterHealth, null)
-  expect(text).toMatch(/range r7 to n4: 256 MiB of 1.0 GiB at 16 MiB\/s, about 48s left\n.*: 256 MiB at 16 MiB\/s\n$/)
+  expect(text).toMatch(/range r7 to n4: 256 MiB of 1.0 GiB at 16 MiB\/s, about 48 s left\n.*: 256 MiB at 16 MiB\/s\n$/)
 })
 
 test.each([70, 80, 90])('a suggested command stays on one line of a table of %i columns', (columns) => {

@@ -159,6 +159,6 @@ test('why tells how long a restarted node will wait for replicas', async () => {
   await sleep(2_000)
   await ok(c, 'balancer enable replica-count')
   await eventually('why gives a time', async () => {
-    expect(await ok(c, 'balancer why -o table')).toMatch(/replica-count +waiting .*\d+s .*restarted recently/)
+    expect(await ok(c, 'balancer why -o table')).toMatch(/replica-count +waiting .*\d (s|min) .*restarted recently/)
   })
 })

@@ -4,7 +4,6 @@ import * as fc from 'fast-check'
 import { parseBytes } from '@base-kv/client/internal'
 import { parseDuration } from '../src/client-options.ts'
 import { showLogLine } from '../src/cluster/node-exit.ts'
-import { showBytesCount, showTime } from '../src/output/show-units.ts'
 import { table } from '../src/output/table.ts'
 
 describe('keys and values as text', () => {
@@ -66,10 +65,8 @@ test('a table pads its columns and shows what is unknown as a dash', () => {
   ).toBe('A     LONG\ngrün  1\n-     -\n')
 })
 
-test('codes, times and sizes as people read them', () => {
+test('error codes are shown in capitals', () => {
   expect(codeWord('OutcomeUnknown')).toBe('OUTCOME_UNKNOWN')
-  expect([900, 61_000, 7_500_000, 100_000_000].map(showTime)).toEqual(['0.9s', '1m 1s', '2h 5m', '1d 3h'])
-  expect([0, 1_536, 20 * 1024 ** 2].map(showBytesCount)).toEqual(['0 B', '1.5 KiB', '20 MiB'])
 })
 
 test('a log line is formatted, and other lines are unchanged', () => {

@@ -3,7 +3,7 @@
  * It rests on what the voter was seen to do, not on causes: sync its log, acknowledge entries and apply them.
  * docs/internals/health.md describes how the evidence is collected.
  */
-import { formatSize } from '@base-kv/base'
+import { formatDuration, formatSize } from '@base-kv/base'
 
 export const impairmentLimits = {
   /** Syncs that take this long are slow. */
@@ -92,7 +92,7 @@ export function voterImpairment(
     return { kind, symptom: `lags: it has not acknowledged entries that are over ${showTime(lagMs)} old` }
   }
   if (lagBytes >= impairmentLimits.lagBytes)
-    return { kind: 'lagging', symptom: `lags: it lacks over ${Math.floor(lagBytes / 2 ** 20)} MiB of the log` }
+    return { kind: 'lagging', symptom: `lags: it lacks over ${formatSize(lagBytes)} of the log` }
   const applyLagMs = replica.applyLagMs ?? null
   const isBehind =
     applyLagMs === null
@@ -121,4 +121,5 @@ function syncMsOf({ statistics }: StoreEvidence): number {
   return statistics?.['disk.syncMs'] ?? (stalledMs >= impairmentLimits.lagMs ? stalledMs : 0)
 }
 
-const showTime = (ms: number): string => `${Math.floor(ms / 100) / 10} s`
+/** Rounds down to a tenth of a second, because the symptoms give lower bounds. */
+const showTime = (ms: number): string => formatDuration(100 * Math.floor(ms / 100))

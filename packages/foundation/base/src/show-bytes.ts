@@ -22,8 +22,7 @@ export function plainText(bytes: Uint8Array, needsHex: RegExp): string | null {
 
 /** Formats bytes as one line that the client library's `parseBytes` can parse. */
 export const showBytes = (bytes: Uint8Array): string =>
-  plainText(bytes, /[\p{Cc}\u2028\u2029]|^(?:hex|base64):/u) ??
-  `hex:${Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')}`
+  plainText(bytes, /[\p{Cc}\u2028\u2029]|^(?:hex|base64):/u) ?? `hex:${bytes.toHex()}`
 
 /** Like `showBytes`, truncated for a table column. */
 export function showBytesShort(bytes: Uint8Array): string {

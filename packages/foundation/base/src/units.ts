@@ -4,7 +4,6 @@ const NUMBER = /^[+-]?\d+(?:_\d{3})*(?:\.\d+)?$/
 const DURATION_PART = /(\d{1,15}(?:\.\d{1,20})?) ?(ms|sec|s|min|m|h|d) ?/gy
 const UNIT_MS = { ms: 1, s: 1_000, sec: 1_000, m: 60_000, min: 60_000, h: 3_600_000, d: 86_400_000 }
 const SIZE = /^(\d+(?:\.\d+)?)\s*(?:([kmgt])(i)?)?b?$/i
-const SIZE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB']
 
 /** `3`, `-1`, `0.8` or `10_000`. Like the other parsers, ignores surrounding white space and rejects blank text. */
 export function parseNumber(text: string): number | undefined {
@@ -52,15 +51,4 @@ export function coerceQuantity(name: string, value: unknown): unknown {
   if (typeof value !== 'string') return value
   if (isDurationName(name)) return parseDurationMs(value, 'ms') ?? value
   return (/bytes|size/i.test(name) ? parseSizeBytes(value) : parseNumber(value)) ?? value
-}
-
-/** Rounded for reading: "0 B", "1.5 KiB", "20 MiB". */
-export function formatSize(bytes: number): string {
-  let value = bytes
-  let unit = 0
-  while (value >= 1024 && unit < SIZE_UNITS.length - 1) {
-    value /= 1024
-    unit++
-  }
-  return `${value >= 10 || unit === 0 ? Math.round(value) : value.toFixed(1)} ${SIZE_UNITS[unit]}`
 }

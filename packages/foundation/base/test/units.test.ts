@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals'
-import { coerceQuantity, formatSize, parseDurationMs, parseSizeBytes } from '../src/units.ts'
+import { formatDuration, formatSize } from '../src/format-units.ts'
+import { coerceQuantity, parseDurationMs, parseSizeBytes } from '../src/units.ts'
 
 test.each([
   ['coldForMs', '1500', 1_500],
@@ -33,3 +34,21 @@ test('only a number without a unit depends on the default unit', () => {
 test.each([0, 1_536, 20 * 2 ** 20, 2 ** 50])('the formatted size of %d bytes parses back', (bytes) => {
   expect(parseSizeBytes(formatSize(bytes))).toBe(bytes)
 })
+
+test('sizes are rounded for reading', () => {
+  expect([0, 1_536, 20.4 * 2 ** 20].map(formatSize)).toEqual(['0 B', '1.5 KiB', '20 MiB'])
+})
+
+test.each([
+  [0, '0 s'],
+  [0.03, '30 µs'],
+  [12.34, '12.3 ms'],
+  [999.9, '1 s'],
+  [3_750, '3.75 s'],
+  [59_990, '1 min'],
+  [222_600, '3 min 43 s'],
+  [3_599_900, '1 h'],
+  [5_400_000, '1 h 30 min'],
+  [100_000_000, '1 d 4 h'],
+  [2_591_960_000, '30 d'],
+])('%d ms are shown as %s', (ms, text) => expect(formatDuration(ms)).toBe(text))

@@ -1,6 +1,6 @@
 /** The key routes. Keys and values are in the API's notation, and travel in the query so that any key is reachable. */
 import { DELIMITER } from '../browser/key-names.ts'
-import { bytesOf, hexOf } from '../browser/value-text.ts'
+import { bytesOf } from '../browser/value-text.ts'
 import { keyBytes } from '../keys.ts'
 import { ApiError, READ_TIMEOUT_MS, request } from './request.ts'
 
@@ -80,7 +80,7 @@ export async function previousStart(prefix: string, end: string): Promise<string
  * @param known an earlier result, whose value is not read again while its revision is current
  */
 export async function readEntry(key: string, known?: Entry | null): Promise<Entry | null> {
-  const end = key.startsWith('base64:') ? `base64:${btoa(`${atob(key.slice(7))}\0`)}` : `hex:${hexOf(bytesOf(key))}00`
+  const end = `hex:${bytesOf(key).toHex()}00`
   const read = async (query: Query) => (await list({ ...query, start: key, end, limit: '1' })).items[0] ?? null
   if (known?.revision === undefined) return read({})
   const current = await read({ keys_only: '1' })

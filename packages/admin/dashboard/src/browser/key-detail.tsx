@@ -1,3 +1,4 @@
+import { formatDuration } from '@base-kv/base'
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { usePoll } from '../api/hooks.ts'
@@ -6,7 +7,6 @@ import { ApiError } from '../api/request.ts'
 import { Empty, Loaded, Panel } from '../components/basics.tsx'
 import { Confirm } from '../components/confirm.tsx'
 import { useCloseLink } from '../components/use-close-link.ts'
-import { duration } from '../format.ts'
 import { searchForKey } from '../range-ids.ts'
 import { linkTo, linkWith } from '../route.ts'
 import { KeyEditor } from './key-editor.tsx'
@@ -76,7 +76,7 @@ const Facts = ({ entry: { revision, ttlMs, lease } }: { entry: Entry }) => (
       ) : ttlMs === undefined ? (
         'never'
       ) : (
-        `in ${duration(ttlMs)}`
+        `in ${formatDuration(ttlMs)}`
       )}
     </dd>
   </dl>

@@ -1,6 +1,6 @@
 /** How keys and folders are named on the page. Arguments are in the API's notation. */
 import { keyBytes } from '../keys.ts'
-import { hexOf, textOf } from './value-text.ts'
+import { textOf } from './value-text.ts'
 
 export const DELIMITER = '/'
 
@@ -8,7 +8,7 @@ export const DELIMITER = '/'
 function notationOf(latin1: string): string {
   const bytes = Uint8Array.from(latin1, (char) => char.charCodeAt(0))
   const text = textOf(bytes)
-  return text === undefined || /^(hex|base64):/.test(text) ? `hex:${hexOf(bytes)}` : text
+  return text === undefined || /^(hex|base64):/.test(text) ? `hex:${bytes.toHex()}` : text
 }
 
 /** The folders that lead to a prefix, outermost first. */

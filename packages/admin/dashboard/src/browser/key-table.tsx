@@ -1,5 +1,6 @@
+import { formatDuration } from '@base-kv/base'
 import { type Entry, type Folder, isFolder, type KeyPage, nameOf } from '../api/key-requests.ts'
-import { bytes, duration, number } from '../format.ts'
+import { bytes, number } from '../format.ts'
 import { linkWith } from '../route.ts'
 import { KeyName } from './key-name.tsx'
 import { nameWithin } from './key-names.ts'
@@ -67,7 +68,7 @@ function KeyRow({ name, entry, selected }: { name: string; entry: Entry; selecte
       </th>
       <td />
       <td class="number">{bytes(size)}</td>
-      <td class="number">{lease ? 'with lease' : ttlMs === undefined ? '–' : `in ${duration(ttlMs)}`}</td>
+      <td class="number">{lease ? 'with lease' : ttlMs === undefined ? '–' : `in ${formatDuration(ttlMs)}`}</td>
     </tr>
   )
 }

@@ -1,17 +1,11 @@
 /** Converts a value between its bytes and the text in the editor, without changing a byte. */
-import { keyBytes } from '../keys.ts'
+import { parseNotation } from '../keys.ts'
 import { editLines, joinLines, type Lines, splitLines } from './line-ends.ts'
 
 export type Encoding = 'text' | 'hex'
 
-/** @param notation as the API writes it: text or `hex:…` */
-export const bytesOf = (notation: string): Uint8Array<ArrayBuffer> =>
-  notation.startsWith('hex:')
-    ? Uint8Array.from(keyBytes(notation) ?? '', (char) => char.charCodeAt(0))
-    : new TextEncoder().encode(notation)
-
-export const hexOf = (bytes: Uint8Array): string =>
-  Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')
+/** Empty if the notation is invalid. */
+export const bytesOf = (notation: string): Uint8Array<ArrayBuffer> => parseNotation(notation) ?? new Uint8Array()
 
 /** Undefined for binary data. */
 export function textOf(bytes: Uint8Array): string | undefined {
@@ -32,7 +26,7 @@ export interface Draft extends Lines {
 /** Falls back to hex for binary data. */
 export function draftOf(bytes: Uint8Array, preferred: Encoding = 'text'): Draft {
   const text = preferred === 'text' ? textOf(bytes) : undefined
-  const original = splitLines(text ?? hexOf(bytes))
+  const original = splitLines(text ?? bytes.toHex())
   return { encoding: text === undefined ? 'hex' : 'text', ...original, original }
 }
 
@@ -45,6 +39,5 @@ export const editDraft = (draft: Draft, text: string): Draft => ({
 /** Undefined if the hex is invalid. */
 export function draftBytes({ encoding, text, ends }: Draft): Uint8Array<ArrayBuffer> | undefined {
   if (encoding === 'text') return new TextEncoder().encode(joinLines({ text, ends }))
-  const digits = text.replace(/\s/g, '')
-  return digits.length % 2 === 0 && !/[^\da-f]/i.test(digits) ? bytesOf(`hex:${digits}`) : undefined
+  return parseNotation(`hex:${text.replace(/\s/g, '')}`)
 }

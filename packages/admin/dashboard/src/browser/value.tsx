@@ -3,7 +3,7 @@ import { bytes } from '../format.ts'
 import { revealControls } from '../keys.ts'
 import { formatJson } from './format-json.ts'
 import { lineEndsName, splitLines } from './line-ends.ts'
-import { bytesOf, hexOf, textOf } from './value-text.ts'
+import { bytesOf, textOf } from './value-text.ts'
 
 /** More than this makes the page slow to lay out. */
 const SHOWN_MAX = 64 * 1_024
@@ -34,7 +34,10 @@ function present(value: Uint8Array, isFormatted: boolean): { shown: string; abou
     `${bytes(value.length)}${kind ? `, ${kind}` : ''}${length > SHOWN_MAX ? '; only the start is shown' : ''}`
   const stored = textOf(value)
   if (stored === undefined) {
-    const shown = hexOf(value.subarray(0, SHOWN_MAX)).replace(/..(?!$)/g, '$& ')
+    const shown = value
+      .subarray(0, SHOWN_MAX)
+      .toHex()
+      .replace(/..(?!$)/g, '$& ')
     return { shown, about: about('binary, in hex', value.length), isJson: false }
   }
   const [json, lines] = [formatJson(stored, SHOWN_MAX), splitLines(stored)]

@@ -1,8 +1,8 @@
+import { shortRangeId } from '@base-kv/base'
 import type { Command, DecisionHistory } from '../api/types.ts'
 import { useCluster } from '../cluster.ts'
 import { compareNames } from '../format.ts'
 import { revealControls } from '../keys.ts'
-import { shortRangeId } from '../range-ids.ts'
 import { linkTo } from '../route.ts'
 import { Key } from './basics.tsx'
 

@@ -1,10 +1,11 @@
+import { formatDuration } from '@base-kv/base'
 import { useState } from 'preact/hooks'
 import type { AdminResponses } from '@base-kv/http'
 import { usePoll } from '../api/hooks.ts'
 import { request } from '../api/request.ts'
 import { Badge, Panel } from '../components/basics.tsx'
 import { Confirm } from '../components/confirm.tsx'
-import { duration, number, plural } from '../format.ts'
+import { number, plural } from '../format.ts'
 
 type Broker = AdminResponses['GET /mqtt/brokers'][number]
 type Tenant = AdminResponses['GET /mqtt/tenants'][number]
@@ -55,7 +56,9 @@ export function Brokers({ refreshOn }: { refreshOn: string }) {
                   {broker.state === 'up' && !error ? number(broker.clients) : '–'}
                 </td>
                 <td class="number" data-label="Heartbeat">
-                  {error ? '–' : `${duration(1_000 * Math.max(1, Math.round(broker.heartbeatAgeMs / 1_000)))} ago`}
+                  {error
+                    ? '–'
+                    : `${formatDuration(1_000 * Math.max(1, Math.round(broker.heartbeatAgeMs / 1_000)))} ago`}
                 </td>
                 <td class="number">
                   {broker.state !== 'up' && (

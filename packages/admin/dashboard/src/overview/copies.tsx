@@ -1,7 +1,7 @@
+import { formatDuration, shortRangeId } from '@base-kv/base'
 import type { ClusterHealth } from '@base-kv/health'
 import { Panel } from '../components/basics.tsx'
-import { bytes, duration } from '../format.ts'
-import { shortRangeId } from '../range-ids.ts'
+import { bytes } from '../format.ts'
 import { linkTo } from '../route.ts'
 
 const NUMBER_COLUMNS = ['Copied', 'Size', 'Rate', 'Time left']
@@ -40,7 +40,7 @@ export function Copies({ health: { copies } }: { health: ClusterHealth }) {
                 <td class="number">{bytes(copiedBytes)}</td>
                 <td class="number">{bytes(totalBytes)}</td>
                 <td class="number">{bytes(bytesPerSecond)}/s</td>
-                <td class="number">{leftMs === null ? '–' : duration(leftMs)}</td>
+                <td class="number">{leftMs === null ? '–' : formatDuration(leftMs)}</td>
               </tr>
             ))}
           </tbody>

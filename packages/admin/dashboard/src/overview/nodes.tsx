@@ -1,3 +1,4 @@
+import { formatDuration } from '@base-kv/base'
 import { useState } from 'preact/hooks'
 import type { ClusterHealth } from '@base-kv/health'
 import type { NodeResources } from '@base-kv/history'
@@ -6,7 +7,7 @@ import { request, storePath } from '../api/request.ts'
 import { useCluster } from '../cluster.ts'
 import { Badge, Panel } from '../components/basics.tsx'
 import { Confirm } from '../components/confirm.tsx'
-import { bytes, compact, duration, number, percentage } from '../format.ts'
+import { bytes, compact, number, percentage } from '../format.ts'
 import { linkTo } from '../route.ts'
 
 const NUMBER_COLUMNS = ['Uptime', 'CPU', 'Memory', 'Free disk', 'Leaders', 'Replicas', 'Size', 'Keys/s']
@@ -56,7 +57,7 @@ export function Nodes({ health }: { health: ClusterHealth | undefined }) {
               const { uptimeMs, cpu, memoryBytes, diskFreeBytes } = (node.up ? known : undefined) ?? {}
               const action = lifecycle === 'drained' ? 'undrain' : lifecycle === 'active' && node.up ? 'drain' : null
               const cells = [
-                uptimeMs === undefined ? '–' : duration(uptimeMs),
+                uptimeMs === undefined ? '–' : formatDuration(uptimeMs),
                 cpu == null ? '–' : percentage(cpu),
                 bytes(memoryBytes ?? null),
                 bytes(diskFreeBytes ?? null),

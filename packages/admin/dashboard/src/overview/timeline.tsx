@@ -1,3 +1,4 @@
+import { formatDuration } from '@base-kv/base'
 import type { ClusterEvent } from '@base-kv/history'
 import { usePoll } from '../api/hooks.ts'
 import { READ_TIMEOUT_MS, request, storePath } from '../api/request.ts'
@@ -5,7 +6,7 @@ import type { DecisionHistory } from '../api/types.ts'
 import { useCluster } from '../cluster.ts'
 import { Badge, Empty, Loaded, Panel, Select, type Tone } from '../components/basics.tsx'
 import { Reason } from '../components/command.tsx'
-import { duration, plural, time } from '../format.ts'
+import { plural, time } from '../format.ts'
 import { revealControls } from '../keys.ts'
 import { linkTo, setParams } from '../route.ts'
 import { type Row, timelineRows } from './timeline-rows.ts'
@@ -122,7 +123,7 @@ function Message({ event, reasonOf }: { event: ClusterEvent; reasonOf: ReasonOf 
           Elected{' '}
           <b>
             {!range && 'up to '}
-            {duration(failover.ms)}
+            {formatDuration(failover.ms)}
           </b>{' '}
           after {failover.wasIdle ? 'the idle range noticed the failure' : 'the last message of the old leader'}
         </small>

@@ -1,3 +1,4 @@
+import { formatDuration } from '@base-kv/base'
 import { useContext, useEffect, useRef, useState } from 'preact/hooks'
 import uPlot from 'uplot'
 import type { Traffic } from '@base-kv/history'
@@ -6,7 +7,7 @@ import { storePath } from '../api/request.ts'
 import { useCluster } from '../cluster.ts'
 import { Loaded, Panel } from '../components/basics.tsx'
 import { useWidth } from '../components/use-width.ts'
-import { compact, duration, time } from '../format.ts'
+import { compact, time } from '../format.ts'
 import { ThemeContext, themeColor } from '../theme.ts'
 
 const HEIGHT = 160
@@ -86,7 +87,7 @@ function Chart({
             <svg width="20" height="4" aria-hidden="true">
               <path d="M0 2h20" stroke={`var(--${color})`} stroke-width="2" stroke-dasharray={dash.join(' ')} />
             </svg>
-            {label} <b>{shown?.[field] == null ? '–' : (isLog ? duration : compact)(shown[field])}</b>
+            {label} <b>{shown?.[field] == null ? '–' : (isLog ? formatDuration : compact)(shown[field])}</b>
           </li>
         ))}
         {shown && hovered !== null && <li>{time(shown.atMs)}</li>}
@@ -136,7 +137,7 @@ function plotOptions(lines: readonly Line[], isLog: boolean): uPlot.Options {
         size: isLog ? 54 : 42,
         filter,
         grid: { stroke: themeColor('line'), width: 1, filter },
-        values: (_plot, ticks) => ticks.map((tick) => (tick === null ? '' : (isLog ? duration : compact)(tick))),
+        values: (_plot, ticks) => ticks.map((tick) => (tick === null ? '' : (isLog ? formatDuration : compact)(tick))),
       },
     ],
     series: [

@@ -1,8 +1,8 @@
+import { shortRangeId } from '@base-kv/base'
 import type { PlacedNode, PlacedRange, ReplicaLag } from '@base-kv/history'
 import { useCluster } from '../cluster.ts'
 import { Badge, Key } from '../components/basics.tsx'
 import { bytes, compact, number } from '../format.ts'
-import { shortRangeId } from '../range-ids.ts'
 import { linkWith } from '../route.ts'
 
 const WIDE_COLUMNS_MAX = 12

@@ -1,3 +1,4 @@
+import { shortRangeId } from '@base-kv/base'
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import type { PlacedRange } from '@base-kv/history'
@@ -5,7 +6,6 @@ import { request, storePath } from '../api/request.ts'
 import { useCluster } from '../cluster.ts'
 import { Key, Select } from '../components/basics.tsx'
 import { Confirm } from '../components/confirm.tsx'
-import { shortRangeId } from '../range-ids.ts'
 import { useUnsavedEdit } from '../unsaved-edits.ts'
 
 interface DialogProps {

@@ -1,3 +1,4 @@
+import { formatDuration, shortRangeId } from '@base-kv/base'
 import type { PlacedRange } from '@base-kv/history'
 import { usePoll } from '../api/hooks.ts'
 import { storePath } from '../api/request.ts'
@@ -6,8 +7,7 @@ import { useCluster } from '../cluster.ts'
 import { Badge, Empty, Key, Loaded, Panel } from '../components/basics.tsx'
 import { CommandText, Reason } from '../components/command.tsx'
 import { useCloseLink } from '../components/use-close-link.ts'
-import { bytes, duration, number } from '../format.ts'
-import { shortRangeId } from '../range-ids.ts'
+import { bytes, number } from '../format.ts'
 import { linkTo, linkWith } from '../route.ts'
 import { RangeActions } from './range-actions.tsx'
 
@@ -102,7 +102,7 @@ function Why({ id }: { id: string }) {
                   </small>
                 )}
                 {nextAttemptInMs !== null && (
-                  <small>Next attempt in {duration(Math.ceil(nextAttemptInMs / 1_000) * 1_000)}</small>
+                  <small>Next attempt in {formatDuration(Math.ceil(nextAttemptInMs / 1_000) * 1_000)}</small>
                 )}
               </div>
               <Badge tone={tones[status]}>{status}</Badge>

@@ -1,6 +1,6 @@
+import { shortRangeId } from '@base-kv/base'
 import type { PlacedRange, Placement } from '@base-kv/history'
 import { rangeOfKey } from '../keys.ts'
-import { shortRangeId } from '../range-ids.ts'
 
 /** The rows of the grid. `key` is a key or a range ID, and takes precedence over the filters. */
 export function selectRanges(

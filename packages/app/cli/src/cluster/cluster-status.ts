@@ -1,8 +1,8 @@
 /** The status of a local cluster, from its directory, its processes and the nodes that respond. */
+import { formatDuration } from '@base-kv/base'
 import { type ClusterHealth, type ClusterView, shortStore } from '@base-kv/health'
 import { table } from '../output/table.ts'
 import { nodeState, replicaColumns } from '../output/show-nodes.ts'
-import { showTime } from '../output/show-units.ts'
 import { brokerTable, type LocalBroker, localBroker } from './broker-status.ts'
 import type { ClusterFile } from './cluster-folder.ts'
 import { lastLogLine, type NodeExit, readExit, showStopped } from './node-exit.ts'
@@ -90,7 +90,7 @@ export function localClusterTable({ nodes, brokers, view, details }: LocalCluste
       node.rpc,
       node.admin,
       node.pid || undefined,
-      node.uptimeMs === null ? undefined : showTime(node.uptimeMs),
+      node.uptimeMs === null ? undefined : formatDuration(node.uptimeMs),
     ]),
     { optional: ['STORE', 'APPLIED', 'UPTIME'], hasWide },
   )

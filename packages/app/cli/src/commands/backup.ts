@@ -10,7 +10,7 @@ import {
   verifyBackup,
   writeBackup,
 } from '@base-kv/backup'
-import { KvError, showBytes, type RangeId, shortRangeId } from '@base-kv/base'
+import { formatSize, KvError, type RangeId, shortRangeId, showBytes } from '@base-kv/base'
 import { checkScan } from '@base-kv/client/internal'
 import { openChannel, tokenOptions } from '@base-kv/rpc'
 import { type ClientFlags, clientOptions, parseDuration } from '../client-options.ts'
@@ -20,7 +20,6 @@ import { type Answer, parseFormat, print, yamlText } from '../output/print.ts'
 import { printError } from '../output/print-error.ts'
 import { printWarning } from '../output/print-warning.ts'
 import { memoryLimitBytes } from '../startup/memory-limit.ts'
-import { showBytesCount } from '../output/show-units.ts'
 import { endWhenReaderLeaves } from '../output/standard-output.ts'
 import { table } from '../output/table.ts'
 import { readStandardInput, takeStandardOutput } from './backup-pipes.ts'
@@ -104,7 +103,7 @@ export async function restore(directory: string, flags: RestoreFlags): Promise<v
   const listed = names.filter((name) => places.has(name))
   const unlisted = names.filter((name) => !places.has(name))
   const outcome = cluster
-    ? `restored the share of ${listed.join(', ')} (${showBytesCount(loadedBytes)}) into ${config.dataDir}; start the nodes when all are restored`
+    ? `restored the share of ${listed.join(', ')} (${formatSize(loadedBytes)}) into ${config.dataDir}; start the nodes when all are restored`
     : `restored into ${config.dataDir}; start ${config.node.name}, and the other nodes with empty data directories and bootstrap.expect 0`
   await print(format, summaryOf(manifest, directory, outcome))
   warnOfGaps(manifest)
@@ -188,7 +187,7 @@ function summaryOf(
     const total = (field: 'keys' | 'bytes') => own.reduce((sum, range) => sum + range[field], 0)
     return { name, ranges: own.length, keys: total('keys'), bytes: total('bytes') }
   })
-  const rows = services.map((service) => [service.name, service.ranges, service.keys, showBytesCount(service.bytes)])
+  const rows = services.map((service) => [service.name, service.ranges, service.keys, formatSize(service.bytes)])
   return {
     json: { directory, cluster, takenAt, services, complete: omitted.length + missing.length === 0, omitted, missing },
     table: () =>
@@ -221,6 +220,6 @@ function progress(verb: string, signal: AbortSignal): Progress {
     shownMs ??= performance.now()
     if (performance.now() - shownMs < PROGRESS_INTERVAL_MS) return
     shownMs = performance.now()
-    process.stderr.write(`${verb} ${showBytesCount(total)}\n`)
+    process.stderr.write(`${verb} ${formatSize(total)}\n`)
   }
 }

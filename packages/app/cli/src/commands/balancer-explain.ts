@@ -1,11 +1,10 @@
 /** balancer why and what-if. */
-import { KvError, toKvError } from '@base-kv/base'
+import { formatDuration, formatSize, KvError, toKvError } from '@base-kv/base'
 import type { AdminResponses } from '@base-kv/http'
 import { callAdmin, withAdmin } from '../call-admin.ts'
 import type { ClientFlags } from '../client-options.ts'
 import { whole } from '../command.ts'
 import { parseFormat, print, type Screen } from '../output/print.ts'
-import { showBytesCount, showTime } from '../output/show-units.ts'
 import { type Cell, table } from '../output/table.ts'
 import { distinctRules, parseRules, type RuleValue } from '../parse-rules.ts'
 import { Names, nodeNames } from './balancer-names.ts'
@@ -42,7 +41,7 @@ export async function why(flags: ClientFlags & { range?: string }): Promise<void
         one.status,
         one.rule,
         ...figures(one),
-        one.nextAttemptInMs === 0 ? 'now' : one.nextAttemptInMs && showTime(one.nextAttemptInMs),
+        one.nextAttemptInMs === 0 ? 'now' : one.nextAttemptInMs && formatDuration(one.nextAttemptInMs),
         names.decision(one),
       ]),
     )
@@ -75,7 +74,7 @@ function rangesText(ranges: readonly RangeExplanation[], names: Names, screen: S
 }
 
 /** The reasons, too, give up to two minutes in seconds. */
-const showWait = (ms: number): string => (ms < 120_000 ? `${Math.ceil(ms / 1_000)} s` : showTime(ms))
+const showWait = (ms: number): string => formatDuration(1_000 * Math.ceil(ms / 1_000))
 
 /** On a terminal, each range has a table of its own, which leaves more room for the sentences. */
 function rangeText({ id, leader, balancers }: RangeExplanation, names: Names, screen: Screen): string {
@@ -195,12 +194,12 @@ function projectionText(projection: Projection, names: Names, screen: Screen | n
       ...(hasMachines ? [(from ?? to)?.machine] : []),
       change(({ leaders }) => leaders),
       change(({ replicas }) => replicas),
-      change(({ bytes }) => showBytesCount(bytes)),
+      change(({ bytes }) => formatSize(bytes)),
       change(({ load }) => Math.round(load)),
     ]
   })
   return [
-    `lost quorums: ${lostQuorums.length}; moves: ${moveCount}; data copied: ${showBytesCount(bytesMoved)}${converged ? '' : '; stopped before converging'} (nothing was changed)\n`,
+    `lost quorums: ${lostQuorums.length}; moves: ${moveCount}; data copied: ${formatSize(bytesMoved)}${converged ? '' : '; stopped before converging'} (nothing was changed)\n`,
     ...(projection.throughput ? [`${projection.throughput.reason}\n`] : []),
     ...(projection.caveats ?? []).map((caveat) => `warning: ${caveat}\n`),
     ...section(
@@ -218,7 +217,7 @@ function projectionText(projection: Projection, names: Names, screen: Screen | n
     ...section(
       screen,
       ['MOVE', 'DATA', 'WHY'],
-      moves.map(({ command, bytes, reason }) => [names.command(command), showBytesCount(bytes), names.reason(reason)]),
+      moves.map(({ command, bytes, reason }) => [names.command(command), formatSize(bytes), names.reason(reason)]),
       moveCount,
     ),
     ...section(

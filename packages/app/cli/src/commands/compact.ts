@@ -1,8 +1,8 @@
 /** `range compact`. */
+import { formatSize } from '@base-kv/base'
 import { chosenRange, type RangeSelector } from '@base-kv/client/internal'
 import { type ClientFlags, givenTimeout, withClient } from '../client-options.ts'
 import { parseFormat, print } from '../output/print.ts'
-import { showBytesCount } from '../output/show-units.ts'
 import { table } from '../output/table.ts'
 import { showProgress } from '../show-progress.ts'
 
@@ -21,7 +21,7 @@ export async function compact(flags: ClientFlags & RangeSelector & { node?: stri
     ])
   await print(format, {
     json: { storeName: flags.store ?? 'kv.store', nodes },
-    table: () => table(['NODE', 'BEFORE', 'AFTER', 'RESULT'], rows(showBytesCount)),
+    table: () => table(['NODE', 'BEFORE', 'AFTER', 'RESULT'], rows(formatSize)),
     raw: () =>
       rows(String)
         .map((row) => `${row.join('\t')}\n`)

@@ -1,5 +1,5 @@
 /** status, members, landscape and range list. */
-import { forService, KvError, showBytes } from '@base-kv/base'
+import { formatDuration, formatSize, forService, KvError, showBytes } from '@base-kv/base'
 import {
   assessHealth,
   type ClusterHealth,
@@ -20,7 +20,6 @@ import { brokersTable, tenantsTable } from '../output/show-brokers.ts'
 import { briefHealth, showHealth } from '../output/show-health.ts'
 import { boundaryCells, namesFor } from '../output/show-names.ts'
 import { nodeState, replicaColumns } from '../output/show-nodes.ts'
-import { showBytesCount, showTime } from '../output/show-units.ts'
 import { type Cell, table } from '../output/table.ts'
 import { clusterHealth, withMemberNames } from '../cluster-health.ts'
 import { asTyped } from '../program-name.ts'
@@ -92,7 +91,7 @@ function nodesTable(view: ClusterView, health: ClusterHealth): string {
       node.address,
       nodeState(node.node, node.state, health),
       ...replicas.cells(node),
-      node.uptimeMs === null ? undefined : showTime(node.uptimeMs),
+      node.uptimeMs === null ? undefined : formatDuration(node.uptimeMs),
       node.pid ?? undefined,
     ]),
     { optional: ['PID', 'APPLIED', 'STORE', 'UPTIME', 'ADDRESS'] },
@@ -152,7 +151,7 @@ function rangesTable(all: readonly RangeView[], format: Format, rowsMax = all.le
     stateCell(range),
     names.members(range.voters),
     names.members(range.learners),
-    range.sizeBytes === null ? undefined : showBytesCount(range.sizeBytes),
+    range.sizeBytes === null ? undefined : formatSize(range.sizeBytes),
     range.isCounting ? 'counting' : range.keys === null ? undefined : showKeys(range.keys),
     appliedCell(range),
   ])
@@ -274,7 +273,7 @@ export async function landscape(flags: ClientFlags, service?: string): Promise<v
           store.ranges,
           store.leads,
           showShare(store.statistics['cpu.usage']),
-          showBytesCount(store.diskFreeBytes) + (store.lowSpace ? ' LOW: writes are refused' : ''),
+          formatSize(store.diskFreeBytes) + (store.lowSpace ? ' LOW: writes are refused' : ''),
           Object.entries(store.attributes)
             .map(([name, text]) => `${name}=${text}`)
             .join(', '),

@@ -1,6 +1,6 @@
+import { formatDuration } from '@base-kv/base'
 import type { MqttOverview } from '../mqtt-overview.ts'
 import type { Screen } from './print.ts'
-import { showTime } from './show-units.ts'
 import { table } from './table.ts'
 
 export const brokersTable = (brokers: MqttOverview['brokers'], screen: Screen | null): string =>
@@ -11,7 +11,7 @@ export const brokersTable = (brokers: MqttOverview['brokers'], screen: Screen | 
       tenant,
       state,
       state === 'up' ? clients : undefined,
-      `${showTime(heartbeatAgeMs)} ago`,
+      `${formatDuration(heartbeatAgeMs)} ago`,
       version,
       listeners.join(' '),
     ]),

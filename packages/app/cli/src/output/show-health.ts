@@ -1,10 +1,9 @@
-import { formatSize, shortRangeId } from '@base-kv/base'
+import { formatDuration, formatSize, shortRangeId } from '@base-kv/base'
 import type { ClusterHealth } from '@base-kv/health'
 import { localHint } from '../cluster/local-hint.ts'
 import { asTyped } from '../program-name.ts'
 import { wrapSentence } from './fit-columns.ts'
 import type { Screen } from './print.ts'
-import { showTime } from './show-units.ts'
 
 /** Maximum problems shown per problem code; `-o json` lists more. */
 const SHOWN_MAX = 8
@@ -41,7 +40,7 @@ export function showHealth(
   }
   for (const { service, range, node, copiedBytes, totalBytes, bytesPerSecond, leftMs } of copies.slice(0, SHOWN_MAX)) {
     const amount = formatSize(copiedBytes) + (totalBytes === null ? '' : ` of ${formatSize(totalBytes)}`)
-    const left = leftMs === null ? '' : `, about ${showTime(leftMs).replace('.0s', 's')} left`
+    const left = leftMs === null ? '' : `, about ${formatDuration(leftMs)} left`
     const progress = `${amount} at ${formatSize(bytesPerSecond)}/s${left}`
     lines.push(labelled('  info: ', `${service}: copying range ${shortRangeId(range)} to ${node}: ${progress}`))
   }
