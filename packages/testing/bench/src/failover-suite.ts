@@ -169,9 +169,8 @@ export const longestGapMs = (timesMs: readonly number[], fromMs: number): number
 
 /**
  * Each ratio compares the median before it with etcd's. The library has no counterpart, and so no ratio.
- * @param hasSpread adds the shortest and the longest outage
  */
-export function failoverTable({ outages, serialOutages, libraryOutages }: FailoverResults, hasSpread = true): Table {
+export function failoverTable({ outages, serialOutages, libraryOutages }: FailoverResults): Table {
   const labels = Object.keys(Object.values(outages)[0] ?? {})
   const hasRatio = (label: string): boolean => label !== 'etcd' && labels.includes('etcd')
   const row = (fault: string, client: string, bySystem: Outages[string] = {}): string[] => [
@@ -180,7 +179,7 @@ export function failoverTable({ outages, serialOutages, libraryOutages }: Failov
       const all = bySystem[label]
       const etcd = bySystem['etcd']
       if (!all) return hasRatio(label) ? ['', ''] : ['']
-      const spread = hasSpread ? ` (${count(Math.min(...all))} to ${count(Math.max(...all))})` : ''
+      const spread = ` (${count(Math.min(...all))} to ${count(Math.max(...all))})`
       const cell = `${count(median(all))}${spread}`
       return hasRatio(label) ? [cell, etcd ? roughRatio(median(etcd), median(all)) : ''] : [cell]
     }),
