@@ -1,7 +1,7 @@
 {{/* The rules of validate.yaml for what users add to the pods. The schema could refuse most of it, but cannot say why. */}}
 {{- define "base-kv.validateExtras" -}}
 {{- $volumes := dict "data" true "tls" .Values.tls.secretName "auth" .Values.auth.secretName "api" (eq (toString .Values.placement.zoneFrom) "nodeLabel") }}
-{{- $settings := list "node" "bootstrap" "dataDir" "rpc" "admin.bind" "admin.keys" "tls" "auth" "insecure" "cluster.name" "cluster.seeds" "cluster.peers" "cluster.secret" }}
+{{- $settings := list "node" "bootstrap" "dataDir" "rpc" "admin.bind" "admin.keys" "tls" "auth" "insecure" "cluster.name" "cluster.seeds" "cluster.secret" }}
 {{- $variables := "^(BASE_KV_(NODE_(NAME|MACHINE)|CLUSTER_(NAME|SEEDS|PEERS)|BOOTSTRAP_.*|DATA_?DIR|RPC_.*|ADMIN_.*|TLS_.*|AUTH_.*|INSECURE)|BOOTSTRAP_VOTERS|MACHINE|ZONE_FILE)$" }}
 {{- range .Values.extraEnv }}
   {{- if eq .name "BASE_KV_NODE_PROCESSES" }}

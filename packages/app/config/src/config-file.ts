@@ -170,13 +170,17 @@ class Walk {
       return configError(origin, `unknown key "${name}"`, `write "${section}:" and, indented below it, "${leaf}: ..."`)
     }
     const known = [...this.#leaves.keys(), ...this.#sections.keys()]
+    // A long section name must not make different settings look alike.
+    const mistyped = nearest(child, known, Math.max(2, Math.floor(name.length / 3)))
     // A name put under the wrong section is as likely as a mistyped one.
-    const meant = nearest(child, known) ?? known.find((key) => key.endsWith(`.${name}`)) ?? nearestLast(name, known)
+    const meant = mistyped ?? known.find((key) => key.endsWith(`.${name}`)) ?? nearestLast(name, known)
     const siblings = path === '' ? [...this.#topLevel()] : (this.#sections.get(path) ?? [])
     return configError(
       origin,
       `unknown key "${child}"`,
-      meant ? `did you mean "${meant}"?` : `known ${path === '' ? 'here' : `below ${path}`}: ${siblings.join(', ')}`,
+      meant
+        ? `did you mean "${meant}"?`
+        : `remove it, or use a key that is known ${path === '' ? 'here' : `below ${path}`}: ${siblings.join(', ')}`,
     )
   }
 

@@ -61,7 +61,6 @@ export const schema: readonly SettingSpec[] = [
   },
   {
     key: 'cluster.seeds',
-    aliases: ['cluster.peers'],
     type: { kind: 'addresses' },
     default: [],
     about: 'Addresses used to discover the cluster, retried indefinitely. The list may include this node.',
@@ -323,13 +322,6 @@ export const schema: readonly SettingSpec[] = [
     tradeOff: 'With 0, there is no such file.',
   },
   {
-    key: 'storage.logEngine',
-    type: { kind: 'choice', of: ['leveldb', 'journal'] },
-    default: 'leveldb',
-    about: 'Where a new store keeps its Raft log. An existing store keeps the engine it was created with.',
-    tradeOff: '`journal` uses append-only files, which need no compaction.',
-  },
-  {
     key: 'storage.scrubBytesPerSecond',
     type: { kind: 'bytes', min: 64 * KIB, max: GIB },
     default: 8 * MIB,
@@ -344,13 +336,6 @@ export const schema: readonly SettingSpec[] = [
       'A store with at most this much data verifies all of it before it serves. A larger one verifies it in the background.',
     tradeOff:
       'A higher value finds corruption in larger stores before they serve, but adds a few seconds per GiB to each start.',
-  },
-  {
-    key: 'storage.logCacheBytes',
-    type: { kind: 'bytes', min: 0, max: GIB },
-    default: null,
-    defaultText: 'none',
-    about: 'Has no effect, and is accepted for compatibility. Lagging followers are served from the Raft log on disk.',
   },
   {
     key: 'storage.replicaCheckMs',

@@ -82,10 +82,8 @@ describe('a valid file', () => {
         copyBytesPerSecond: 32 * 2 ** 20,
         scanBytesPerSecond: 8 * 2 ** 20,
         repairBytesPerSecond: 40 * 2 ** 20,
-        logEngine: 'leveldb',
         scrubBytesPerSecond: 8 << 20,
         verifyAtStartBytesMax: 256 << 20,
-        logCacheBytes: 16 << 20,
       },
       kvStoreConfig: service,
       distWorkerConfig: { ...service, groupMembersMax: 200, crowdReceivers: 5_000 },
@@ -117,9 +115,14 @@ describe('a valid file', () => {
     expect(config.bootstrap.expect).toBe(3)
   })
 
-  test('peers are seeds', () => {
-    const text = `${minimal}rpc: { bind: "127.0.0.1:1" }\ncluster:\n  peers: ["a.example:7701", "[::1]:7702"]\nbootstrap: {expect: 3}\n`
-    expect(loadNodeConfig({ file: write(text), env: {} }).cluster.seeds).toEqual(['a.example:7701', '[::1]:7702'])
+  test.each([
+    ['storage: { logEngine: journal }', 'remove it'],
+    ['storage: { logCacheBytes: 0 }', 'remove it'],
+    ['cluster: { peers: [] }', 'did you mean "cluster.seeds"?'],
+  ])('the error for %s says what to do', (setting, advice) => {
+    expect(() => loadNodeConfig({ file: write(`${minimal}${setting}\n`), env: {} })).toThrow(
+      expect.objectContaining({ hint: expect.stringContaining(advice) }),
+    )
   })
 
   test('the first node needs no seed, and waits for bootstrap.expect nodes', () => {
@@ -136,8 +139,8 @@ describe('a valid file', () => {
   })
 
   test('storage.memoryBytes sizes the buffers that are not set explicitly', () => {
-    const file = write(`${minimal}storage: { memoryBytes: 80Mi, logCacheBytes: 0 }\n`)
-    expect(loadNodeConfig({ file, env: {} }).storage).toMatchObject({ flushBytes: 2 << 20, logCacheBytes: 0 })
+    const file = write(`${minimal}storage: { memoryBytes: 80Mi }\n`)
+    expect(loadNodeConfig({ file, env: {} }).storage).toMatchObject({ flushBytes: 2 << 20 })
   })
 
   test('a flag wins over the environment, the environment over the file', () => {
@@ -149,7 +152,7 @@ describe('a valid file', () => {
       BASE_KV_RAFT_ELECTION_TIMEOUT_MS: '700',
       BASE_KV_RAFT_LEASE: 'true',
       BASE_KV_LIMITS_VALUEBYTESMAX: '3 MiB',
-      BASE_KV_CLUSTER_PEERS: '127.0.0.1:3, 127.0.0.1:4',
+      BASE_KV_CLUSTER_SEEDS: '127.0.0.1:3, 127.0.0.1:4',
       BASE_KV_BOOTSTRAP_EXPECT: '2',
       BASE_KV_LOG_LEVEL: '',
       BASE_KV_ENDPOINTS: 'elsewhere:1',
@@ -225,7 +228,7 @@ describe('an invalid file is rejected with position, problem and hint', () => {
     [
       'nothing near',
       `${minimal}raft: { xyzzyplugh: 1 }\n`,
-      'FILE:3:9: unknown key "raft.xyzzyplugh"; known below raft: tickMs, heartbeatIntervalMs, electionTimeoutMs, lease',
+      'FILE:3:9: unknown key "raft.xyzzyplugh"; remove it, or use a key that is known below raft: tickMs, heartbeatIntervalMs, electionTimeoutMs, lease',
     ],
     [
       'dotted key',
@@ -235,8 +238,9 @@ describe('an invalid file is rejected with position, problem and hint', () => {
     ['key twice', `${minimal}node: { name: n2 }\n`, 'FILE:3:1: duplicate key "node"; keep one of the two'],
     [
       'alias and key',
-      `${minimal}cluster: { seeds: [], peers: [] }\n`,
-      'FILE:3:23: cluster.peers and cluster.seeds are the same key; keep cluster.seeds only',
+      `${minimal}kvStoreConfig: { balanceConfig: { retryDelayMs: 100, retryDelayInMS: 100 } }\n`,
+      'FILE:3:54: kvStoreConfig.balanceConfig.retryDelayInMS and kvStoreConfig.balanceConfig.retryDelayMs are the same key; ' +
+        'keep kvStoreConfig.balanceConfig.retryDelayMs only',
     ],
     [
       'broken YAML',
@@ -375,7 +379,7 @@ describe('an invalid file is rejected with position, problem and hint', () => {
     ],
     [
       'expect not said',
-      `${minimal}cluster: { peers: ["127.0.0.1:7701", "b:1", "c:1"] }\n`,
+      `${minimal}cluster: { seeds: ["127.0.0.1:7701", "b:1", "c:1"] }\n`,
       'FILE:3:19: bootstrap.expect is required when cluster.seeds is set; set bootstrap.expect to the initial ' +
         'number of nodes, such as 3, on each of them',
     ],

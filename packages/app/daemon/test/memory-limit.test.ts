@@ -41,7 +41,6 @@ plainTest('explicit settings are kept, with a warning if they cannot fit', () =>
   expect(load(256, { 'storage.flushBytes': '16MiB' }).warnings).toEqual([
     expect.stringContaining('with storage.flushBytes as set'),
   ])
-  expect(load(256, { 'storage.logCacheBytes': '64MiB' }).warnings).toEqual([])
 })
 
 test('a node bounds the writes in progress by its limit, lets small ones pass, and completes all', async () => {

@@ -5,8 +5,6 @@ export const DEFAULT_MEMORY_BYTES = 320 * 1024 * 1024
 export interface MemoryShares {
   /** Per store. It counts twice, since one buffer fills while another is flushed. */
   readonly flushBytes: number
-  /** @deprecated Nothing uses this share. */
-  readonly logCacheBytes: number
   readonly blockCacheBytes: number
   /** For the busiest store. It also counts twice. */
   readonly memtableBytes: number
@@ -18,7 +16,6 @@ export function memoryShares(memoryBytes: number): MemoryShares {
   const unit = Math.floor(memoryBytes / 40)
   return {
     flushBytes: unit,
-    logCacheBytes: 2 * unit,
     blockCacheBytes: unit,
     memtableBytes: 8 * unit,
     otherMemtablesBytes: 4 * unit,

@@ -129,10 +129,8 @@ function assemble({ get, origin }: Settings, { limitBytes, processes }: MachineS
       diskFreePercentMin: get('storage.diskFreePercentMin'),
       ...copyRates({ get, origin }),
       ballastBytes: get('storage.ballastBytes'),
-      logEngine: get('storage.logEngine'),
       scrubBytesPerSecond: get('storage.scrubBytesPerSecond'),
       verifyAtStartBytesMax: get('storage.verifyAtStartBytesMax'),
-      logCacheBytes: get<number | null>('storage.logCacheBytes') ?? shares.logCacheBytes,
     },
     kvStoreConfig: service('kvStoreConfig'),
     distWorkerConfig: {

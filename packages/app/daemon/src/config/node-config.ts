@@ -54,11 +54,8 @@ export interface NodeConfig {
     readonly scanBytesPerSecond: number
     readonly repairBytesPerSecond: number
     readonly ballastBytes: number
-    readonly logEngine?: 'leveldb' | 'journal'
     readonly scrubBytesPerSecond?: number
     readonly verifyAtStartBytesMax?: number
-    /** @deprecated Has no effect. */
-    readonly logCacheBytes: number
   }
   readonly kvStoreConfig: ServiceConfig
   readonly distWorkerConfig: ServiceConfig & DistDefaults

@@ -191,7 +191,6 @@ async function buildStores(
           directory: join(config.dataDir, STAGING, service),
           cluster: config.cluster.name,
           storeId: layout.storeOf(config.node.name, service),
-          ...(config.storage.logEngine ? { logEngine: config.storage.logEngine } : {}),
           ballastBytes: 0,
           memory,
           // The failed write also rejects, which ends the restore.

@@ -118,7 +118,6 @@ function storageOptions({ config, onPoison }: NodeContext, name: string) {
     diskFreeShareMin: storage.diskFreePercentMin / 100,
     // The stores share a disk, so one ballast file is enough.
     ballastBytes: name === config.stores[0] ? storage.ballastBytes : 0,
-    ...(storage.logEngine ? { logEngine: storage.logEngine } : {}),
     ...(storage.scrubBytesPerSecond ? { scrubBytesPerSecond: storage.scrubBytesPerSecond } : {}),
     ...(storage.verifyAtStartBytesMax ? { verifyAtStartBytesMax: storage.verifyAtStartBytesMax } : {}),
   }
