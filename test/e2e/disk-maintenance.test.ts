@@ -12,8 +12,8 @@ const VALUE_BYTES = 8 * 1024
 let nodes: TestCluster
 beforeAll(async () => {
   nodes = await TestCluster.reserve({ env: still, failover: true })
-  nodes.startNode('n1', { env: { BASE_KV_STORAGE_LOG_ENGINE: 'leveldb' } })
-  nodes.startNode('n2', { env: { BASE_KV_STORAGE_LOG_ENGINE: 'journal' } })
+  nodes.startNode('n1')
+  nodes.startNode('n2')
   nodes.startNode('n3')
   await nodes.ready()
 })

@@ -141,7 +141,7 @@ const fillsLog: Trigger = {
 const underLoad: Trigger = { count: 20 }
 
 /** Ordered so that the leftover work of one point does not reach the next, which must start from a healthy cluster. */
-const triggers: Readonly<Record<KillPoint, Trigger>> = {
+const triggers: Readonly<Record<Exclude<KillPoint, `journal.${string}`>, Trigger>> = {
   'log.cut': fillsLog,
   // It is due again at once.
   'log.shortened': {},
@@ -178,8 +178,9 @@ const triggers: Readonly<Record<KillPoint, Trigger>> = {
 }
 
 test('a node that dies at any of the kill points comes back, and the cluster is fully replicated', async () => {
-  const points = Object.keys(triggers) as KillPoint[]
-  expect(points.toSorted()).toEqual(killPoints.toSorted())
+  const points = Object.keys(triggers) as (keyof typeof triggers)[]
+  // The storage package's import-journal.test.ts covers the points of a start that imports a journal.
+  expect(points.toSorted()).toEqual(killPoints.filter((point) => !point.startsWith('journal.')).toSorted())
   await using cluster = await TestCluster.reserve({ failover: true })
   const client = cluster.kv
   const acknowledged: string[] = []

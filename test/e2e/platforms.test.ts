@@ -1,6 +1,6 @@
 /** What differs on macOS and Windows, emulated on the system that runs the tests. */
 import { spawnSync } from 'node:child_process'
-import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import { binaryName, binarySuffix } from '../../packages/base-kv/storage/src/level/patched/binary.ts'
@@ -29,20 +29,19 @@ test('without /proc, a local cluster can be paused, resumed and stopped', async 
   expect(runs(pid)).toBe(false)
 })
 
-test('on macOS without optional native libraries, a node flushes its journal, and reads its tables after a crash', async () => {
-  // The libraries look for their macOS binaries, which are not installed. LevelDB finds this system's under that name.
+test('on macOS, a node reads its tables after a crash', async () => {
+  // LevelDB finds this system's binary under the name of the macOS one.
   using cache = temporaryFolder()
   const imitation = `base-kv/leveldb/darwin-${process.arch}${binarySuffix()}`
   cpSync(join(NATIVE_FOLDER, binaryName()), join(cache.path, imitation))
   const NODE_OPTIONS = preload(`import fs from 'node:fs'
     import { syncBuiltinESMExports } from 'node:module'
     Object.defineProperty(process, 'platform', { value: 'darwin' })
-    const { accessSync, fdatasync } = fs
+    const { accessSync } = fs
     // Keeps the imitation out of the clone.
     fs.accessSync = (path, mode) => accessSync(String(path).endsWith('/native') ? '/absent' : path, mode)
-    fs.fdatasync = (...args) => (fs.writeFileSync('${cache.path}/flushed', ''), fdatasync(...args))
     syncBuiltinESMExports()`)
-  const env = { NODE_OPTIONS, XDG_CACHE_HOME: cache.path, BASE_KV_STORAGE_LOG_ENGINE: 'journal' }
+  const env = { NODE_OPTIONS, XDG_CACHE_HOME: cache.path }
   await using cluster = await TestCluster.start({ nodes: 1, env })
   // Enough blocks that LevelDB compresses the index of the table.
   const keys = Array.from({ length: 200 }, (_, i) => `${i}/${'key'.repeat(20)}`)
@@ -53,7 +52,6 @@ test('on macOS without optional native libraries, a node flushes its journal, an
   cluster.startNode('n1')
   await cluster.ready()
   expect(await cluster.ok(['get', keys[7]!])).toBe(`${value}\n`)
-  expect(existsSync(join(cache.path, 'flushed'))).toBe(true)
 })
 
 test('the launcher ignores .DS_Store files among the packages', () => {

@@ -5,7 +5,7 @@ import { recoverData } from './data/data-recovery.ts'
 import { dataKeys, slotRange } from './data/data-keys.ts'
 import { BufferedDataStore } from './data/data-store.ts'
 import { joinProvenance } from './data/provenance.ts'
-import { FORMAT_VERSION, withLevel, withoutLevel } from './identity.ts'
+import { FORMAT_VERSION, missingIdentity, withLevel, withoutLevel } from './identity.ts'
 import { logKeys } from './log/log-keys.ts'
 import { recoverLogs } from './log/log-recovery.ts'
 import { GroupLogStore } from './log/log-store.ts'
@@ -69,7 +69,6 @@ export class EngineStorage implements Storage {
   /** Serializes writes of the identity. Never rejects. */
   #savingIdentity = Promise.resolve()
   #closing: Promise<void> | null = null
-  #ending: Promise<void> | null = null
   /** Ranges that are installing a snapshot. */
   readonly #installing = new Set<RangeId>()
 
@@ -93,11 +92,7 @@ export class EngineStorage implements Storage {
     const guarded = stopOnFailedReads(engines, poison)
     const logs = await recoverLogs(guarded.log)
     const stored = await recoverData(engines.data)
-    if (disk.isNew && (logs.logs.size > 0 || stored.ranges.size > 0)) {
-      throw new KvError('Corrupt', 'a store has ranges but no identity.json', {
-        hint: "restore the file, or move that store's directory out of `stores`: the node then creates a new store",
-      })
-    }
+    if (disk.isNew && (logs.logs.size > 0 || stored.ranges.size > 0)) throw missingIdentity()
     const { clock, timers } = deps
     const log = new GroupLogStore({ engine: guarded.log, poison, clock, number: logNumber, dataNumber }, logs)
     const data = new BufferedDataStore(
@@ -364,22 +359,12 @@ export class EngineStorage implements Storage {
   }
 
   async #close(): Promise<void> {
-    await this.closeDatabases()
-    await this.#savingIdentity
-    await this.#parts.disk.release()
-  }
-
-  /** The folder stays locked. */
-  closeDatabases(): Promise<void> {
-    this.#ending ??= this.#closeDatabases()
-    return this.#ending
-  }
-
-  async #closeDatabases(): Promise<void> {
     const { engines, log, data, poison } = this.#parts
     if (poison.error === null) await Promise.all([log.flush(), data.flushNow()]).catch(() => {})
     await Promise.all([log.stop(), data.stop()])
     await this.#parts.disk.stopMaintenance()
     await Promise.all([engines.log.close(), engines.data.close()])
+    await this.#savingIdentity
+    await this.#parts.disk.release()
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The interfaces of the two databases: `data` is in LevelDB, `log` in LevelDB or a journal, or both in memory. An I/O error
- * is reported as StorageFailed, with that error as its cause.
+ * The interfaces of the two databases: `data` and `log`, in LevelDB or in memory. An I/O error is reported as
+ * StorageFailed, with that error as its cause.
  */
 
 /**
@@ -15,7 +15,6 @@ export interface Engine {
   get(key: Uint8Array): Uint8Array | undefined
   /**
    * Like `get` at some moment before it resolves, without blocking the event loop. Absent if gets never wait for a disk.
-   * @internal
    */
   load?(key: Uint8Array): Promise<Uint8Array | undefined>
   /** A new empty batch. */
@@ -76,14 +75,12 @@ export interface LogEngine {
   readonly discardEntriesMax?: number
   /** As in `Engine`. */
   writeLimit?(): number
-  /** @deprecated Is never called. */
-  isStalled?(): boolean
   get(key: Uint8Array): Uint8Array | undefined
   /** @throws KvError Corrupt or StorageFailed */
   entries(logId: number, wanted: RequestedEntries): readonly Uint8Array[]
   batch(): LogBatch
   /** The caller must not write while the view is open. */
-  readView(): LogView
+  readView(): EngineView
   close(): Promise<void>
 }
 
@@ -96,26 +93,10 @@ export interface EngineView extends AsyncDisposable {
   /** The old values that it keeps, in memory and on disk. Other views may share the object. */
   readonly undoLog?: { readonly bytes: number } | undefined
   get(key: Uint8Array): Uint8Array | undefined
-  /**
-   * As in `Engine`. Absent if gets never wait for a disk.
-   * @internal
-   */
+  /** As in `Engine`. Absent if gets never wait for a disk. */
   load?(key: Uint8Array): Promise<Uint8Array | undefined>
   iterate(options: IterateOptions): EngineIterator
   close(): Promise<void>
-}
-
-export interface LogView extends EngineView {
-  /**
-   * Scans all `slices` in one pass, so that pairs written together are read together. Each slice stays in key order.
-   */
-  together(slices: readonly EngineSlice[]): AsyncIterable<readonly SlicePart[]>
-}
-
-/** The next pairs of `slices[slice]`. */
-export interface SlicePart {
-  readonly slice: number
-  readonly pairs: readonly Pair[]
 }
 
 export interface IterateOptions extends EngineSlice {

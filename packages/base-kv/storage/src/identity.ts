@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { KvError, storeId, type Clock, type StoreId } from '@base-kv/base'
 import { newerFormat } from './byte-codec.ts'
 import { readIfThere, writeDurably } from './durable-file.ts'
-import type { LogEngineName, StoreIdentity } from './ports.ts'
+import type { StoreIdentity } from './ports.ts'
 
 export const FORMAT_VERSION = 1
 /** The lowest format of a store whose Raft log is on LevelDB. Releases without that engine refuse it. */
@@ -20,11 +20,22 @@ const LEVEL_5_FORMAT = 6
 const LATEST_FORMAT = LEVEL_5_FORMAT
 const FILE = 'identity.json'
 
-export function newIdentity(cluster: string, clock: Clock, logEngine: LogEngineName = 'journal'): StoreIdentity {
+export function newIdentity(cluster: string, clock: Clock): StoreIdentity {
   const created = new Date(clock.wallMs()).toISOString()
   const identity = { store: storeId(randomUUID()), cluster, formatVersion: FORMAT_VERSION, created }
-  return logEngine === 'journal' ? identity : withoutLevel({ ...identity, logEngine })
+  return withLevelDbLog(identity)
 }
+
+export const withLevelDbLog = (identity: StoreIdentity): StoreIdentity => ({
+  ...identity,
+  formatVersion: Math.max(identity.formatVersion, LEVELDB_LOG_FORMAT),
+  logEngine: 'leveldb',
+})
+
+export const missingIdentity = (): KvError =>
+  new KvError('Corrupt', 'a store has ranges but no identity.json', {
+    hint: "restore the file, or move that store's directory out of `stores`: the node then creates a new store",
+  })
 
 /**
  * @returns undefined for a new folder.
@@ -69,10 +80,8 @@ export const withLevel = (identity: StoreIdentity, level: number): StoreIdentity
 })
 
 /** The identity as it was before any level was enabled. */
-export function withoutLevel({ store, cluster, created, logEngine }: StoreIdentity): StoreIdentity {
-  const identity = { store, cluster, formatVersion: FORMAT_VERSION, created }
-  return logEngine === 'leveldb' ? { ...identity, formatVersion: LEVELDB_LOG_FORMAT, logEngine } : identity
-}
+export const withoutLevel = ({ store, cluster, created }: StoreIdentity): StoreIdentity =>
+  withLevelDbLog({ store, cluster, formatVersion: FORMAT_VERSION, created })
 
 export function writeIdentity(directory: string, identity: StoreIdentity): Promise<void> {
   return writeDurably(join(directory, FILE), `${JSON.stringify(identity, null, 2)}\n`)

@@ -3,7 +3,7 @@
  * takes it back to the newest synced write, as a power cut does.
  */
 import { assert, KvError } from '@base-kv/base'
-import type { Engine, LogBatch, LogEngine, LogView, RequestedEntries } from './engine.ts'
+import type { Engine, EngineView, LogBatch, LogEngine, RequestedEntries } from './engine.ts'
 import { type Change, entriesOf, type Pairs, PairsBatch, PairsView, sizeBetween, valueOf } from './memory-pairs.ts'
 
 export class MemoryDisk {
@@ -43,7 +43,7 @@ class MemoryEngine implements Engine, LogEngine {
     return new PairsBatch((changes, sync) => this.#write(changes, sync))
   }
 
-  readView(): LogView {
+  readView(): EngineView {
     return new PairsView(this.#disk.current)
   }
 

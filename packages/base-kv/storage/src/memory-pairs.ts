@@ -1,17 +1,7 @@
 /** In-memory pairs behind the engine interfaces, for the memory engine and simulated disks. */
 import { entryKey } from './log/log-keys.ts'
 import { firstFrom } from './first-from.ts'
-import type {
-  EngineIterator,
-  EngineSlice,
-  IterateOptions,
-  LogBatch,
-  LogView,
-  Pair,
-  SlicePart,
-  Step,
-  RequestedEntries,
-} from './engine.ts'
+import type { EngineIterator, IterateOptions, LogBatch, EngineView, Pair, Step, RequestedEntries } from './engine.ts'
 
 /** Keys have one character per byte, so that string order is byte order. */
 export type Pairs = Map<string, Uint8Array>
@@ -91,7 +81,7 @@ function sortedKeys(pairs: Pairs): readonly string[] {
 }
 
 /** A view of a map that must no longer change. */
-export class PairsView implements LogView {
+export class PairsView implements EngineView {
   readonly #pairs: Pairs
   readonly #read: Read
 
@@ -109,13 +99,6 @@ export class PairsView implements LogView {
     const keys = sorted.slice(firstFrom(sorted, text(options.start)), firstFrom(sorted, text(options.end)))
     if (options.reverse) keys.reverse()
     return new PairsIterator(this.#pairs, keys, options, this.#read)
-  }
-
-  async *together(slices: readonly EngineSlice[]): AsyncGenerator<readonly SlicePart[]> {
-    for (const [slice, bounds] of slices.entries()) {
-      await using iterator = this.iterate(bounds)
-      for (let pairs = await iterator.next(); pairs.length > 0; pairs = await iterator.next()) yield [{ slice, pairs }]
-    }
   }
 
   async close(): Promise<void> {}

@@ -15,9 +15,6 @@ import type { Provenance } from './data/provenance.ts'
 import type { Pair } from './engine.ts'
 import type { LogStore } from './log/log-port.ts'
 
-/** Where the Raft log is kept. */
-export type LogEngineName = 'leveldb' | 'journal'
-
 /** Approximate size of a range's tables on disk, before and after a compaction. */
 export interface Compacted {
   readonly bytesBefore: number
@@ -31,8 +28,8 @@ export interface StoreIdentity {
   readonly formatVersion: number
   /** The enabled feature level; absent means 1. */
   readonly level?: number
-  /** Absent means `journal`. */
-  readonly logEngine?: LogEngineName
+  /** Absent while the Raft log is still a journal (journal/import-journal.ts). */
+  readonly logEngine?: 'leveldb'
   /** ISO 8601. */
   readonly created: string
 }
@@ -221,12 +218,8 @@ export interface StorageOptions {
   readonly cluster: string
   /** Called once, at the first failed write or corrupt table of either database. */
   readonly onPoison: (error: KvError) => void
-  /** @deprecated Has no effect. */
-  readonly logCacheBytes?: number
   /** For a new store; by default a random one. */
   readonly storeId?: StoreId
-  /** For a new store; an existing one keeps its engine. */
-  readonly logEngine?: LogEngineName
   /** Rate at which tables are verified in the background; default 8 MiB. */
   readonly scrubBytesPerSecond?: number
   /** A start verifies all tables of the data if they have at most this size, and otherwise leaves them to the scrub; default 256 MiB. */

@@ -11,6 +11,7 @@ import { EngineStorage, type Disk, type Engines } from './engine-storage.ts'
 import { lockFolder } from './folder-lock.ts'
 import { Quarantine } from './quarantine.ts'
 import { LEVEL_3_FORMAT, newIdentity, readIdentity, writeIdentity } from './identity.ts'
+import { importJournal } from './journal/import-journal.ts'
 import { type LevelEngine, openLevelDatabase } from './level-engine.ts'
 import { isLevelCorruption } from './level/level-error.ts'
 import { LevelLog } from './level/level-log.ts'
@@ -18,15 +19,12 @@ import { mirrorOf } from './level/log-mirror.ts'
 import { Maintenance, type MaintenanceDeps } from './level/maintenance.ts'
 import { ScrubRecord } from './level/scrub-record.ts'
 import { memoryEngine, type MemoryDisk } from './memory-engine.ts'
-import type { DiskSpace, LogEngineName, Storage, StorageDeps, StorageOptions } from './ports.ts'
-import { Journal } from './journal/journal.ts'
-import { renewLog } from './log/log-renewal.ts'
+import type { DiskSpace, Storage, StorageDeps, StorageOptions } from './ports.ts'
 import { MemoryBudget } from './memory-budget.ts'
 import { repairKeyOrder } from './raw/key-order-repair.ts'
 import { StartProgress } from './start-progress.ts'
-import { engineIn, clearCorruptionRecord, recordCorruption, type StoreFiles, verifyFiles } from './verify-files.ts'
+import { clearCorruptionRecord, recordCorruption, type StoreFiles, verifyFiles } from './verify-files.ts'
 
-const DEFAULT_LOG_ENGINE: LogEngineName = 'leveldb'
 const MIB = 1024 * 1024
 /** Verifying this much takes about a second. */
 const VERIFY_AT_START_BYTES_MAX = 256 * MIB
@@ -48,19 +46,18 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
   let storage: EngineStorage | null = null
   let maintenance: Maintenance | null = null
   try {
-    const known = await readIdentity(directory, options.cluster)
-    // An interrupted first start may have created the log but not the identity.
-    const logEngine = known
-      ? (known.logEngine ?? 'journal')
-      : ((await engineIn(join(directory, 'log'))) ?? options.logEngine ?? DEFAULT_LOG_ENGINE)
+    const stored = await readIdentity(directory, options.cluster)
+    progress.set('converting its journal to LevelDB')
+    const known = await orNoSpace(directory, () => importJournal(directory, stored, deps.log))
+    progress.set('checking its files')
     const scrub = await ScrubRecord.read(directory)
-    const files = { directory, isNew: known === undefined, logEngine }
+    const files = { directory, isNew: known === undefined }
     const { corruption, hasSkippedTables } = await verifyAtStart(files, options, { scrub, progress })
-    if ((known?.formatVersion ?? 0) < LEVEL_3_FORMAT) await repairKeyOrders(directory, logEngine, deps)
+    if ((known?.formatVersion ?? 0) < LEVEL_3_FORMAT) await repairKeyOrders(directory, deps)
     let isOnRecord = corruption.length > 0
     const disk: Disk = {
       identity: known ?? {
-        ...newIdentity(options.cluster, deps.clock, logEngine),
+        ...newIdentity(options.cluster, deps.clock),
         ...(options.storeId && { store: options.storeId }),
       },
       saveIdentity: (identity) => writeIdentity(directory, identity),
@@ -82,34 +79,21 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
         await lock.release()
       },
     }
-    const open = (): Promise<Opened> =>
-      withEngines(options, logEngine, async (engines) => {
-        progress.set('reading the Raft logs')
-        // LevelDB compacts from the moment that it opens, so a write can report a corrupt table before the maintenance starts.
-        engines.data.tables.onCorrupt = async (reason) =>
-          void (await scheduleQuarantine(directory, 'data', reason, deps))
-        const reasons = engines.log instanceof Journal ? [...corruption, ...engines.log.corruptions] : corruption
-        try {
-          return { ...engines, storage: await EngineStorage.open(engines, reasons, disk, options, deps) }
-        } catch (thrown) {
-          // Only tables of the data can have gone unverified.
-          throw isLevelCorruption(thrown)
-            ? await scheduleQuarantine(directory, 'data', toKvError(thrown).message, deps)
-            : thrown
-        }
-      })
     progress.set('replaying the write-ahead logs')
-    let opened = await open()
+    const opened = await withEngines(options, async (engines): Promise<Opened> => {
+      progress.set('reading the Raft logs')
+      // LevelDB compacts from the moment that it opens, so a write can report a corrupt table before the maintenance starts.
+      engines.data.tables.onCorrupt = async (reason) => void (await scheduleQuarantine(directory, 'data', reason, deps))
+      try {
+        return { ...engines, storage: await EngineStorage.open(engines, corruption, disk, options, deps) }
+      } catch (thrown) {
+        // Only tables of the data can have gone unverified.
+        throw isLevelCorruption(thrown)
+          ? await scheduleQuarantine(directory, 'data', toKvError(thrown).message, deps)
+          : thrown
+      }
+    })
     storage = opened.storage
-    if (opened.log instanceof Journal && opened.log.corruptions.length > 0 && !opened.log.lacksRecords) {
-      await storage.closeDatabases()
-      // The corrupt files may be quarantined only if the replicas were durably marked.
-      if (storage.poison !== null) throw storage.poison
-      await renewLog(directory)
-      deps.log.warn('quarantined corrupt journal files', { kept: join(directory, 'log.damaged') })
-      opened = await open()
-      storage = opened.storage
-    }
     await space.start()
     await quarantine.start()
     if (known === undefined) await writeIdentity(directory, disk.identity)
@@ -147,8 +131,8 @@ async function verifyAtStart(
 }
 
 /** Only releases before 0.2.0 leave keys at risk. They refuse a store of format 4, which was repaired before it got that format. */
-async function repairKeyOrders(directory: string, logEngine: LogEngineName, { log }: StorageDeps): Promise<void> {
-  for (const name of logEngine === 'leveldb' ? ['data', 'log', mirrorOf('log')] : ['data']) {
+async function repairKeyOrders(directory: string, { log }: StorageDeps): Promise<void> {
+  for (const name of ['data', 'log', mirrorOf('log')]) {
     const database = join(directory, name)
     const keys = await orNoSpace(directory, () => repairKeyOrder(database))
     if (keys > 0) log.warn('repaired keys that a LevelDB compaction could have reverted', { database, keys })
@@ -156,7 +140,7 @@ async function repairKeyOrders(directory: string, logEngine: LogEngineName, { lo
 }
 
 interface DiskEngines {
-  readonly log: Journal | LevelLog
+  readonly log: LevelLog
   readonly data: LevelEngine
 }
 
@@ -176,7 +160,7 @@ function startMaintenance(
     ...scrubbing,
     space,
     data,
-    raftLog: log instanceof LevelLog ? log.engine : null,
+    raftLog: log.engine,
     // Ranges share tables, and LevelDB fails all writes once it has tried to compact the corrupt one, so the whole store stops.
     onCorrupt: async (database, reason) =>
       storage.fail(await scheduleQuarantine(options.directory, database, reason, deps)),
@@ -247,13 +231,9 @@ export function openStorageOver(
 /** Both databases, closed again when `use` fails. */
 async function withEngines<T>(
   { directory, memory = new MemoryBudget() }: StorageOptions,
-  logEngine: LogEngineName,
   use: (engines: DiskEngines) => Promise<T>,
 ): Promise<T> {
-  const path = join(directory, 'log')
-  const log = await orNoSpace<DiskEngines['log']>(directory, () =>
-    logEngine === 'leveldb' ? LevelLog.open(path, 2 * memory.shares.flushBytes) : Journal.open({ directory: path }),
-  )
+  const log = await orNoSpace(directory, () => LevelLog.open(join(directory, 'log'), 2 * memory.shares.flushBytes))
   let data: LevelEngine | null = null
   try {
     data = await orNoSpace(directory, () => openData(join(directory, 'data'), memory))
@@ -281,7 +261,7 @@ async function orNoSpace<T>(directory: string, open: () => Promise<T>): Promise<
     return await open()
   } catch (thrown) {
     const { freeBytes } = diskSize(await statfs(directory))
-    if ((thrown instanceof KvError && thrown.code === 'BadConfig') || freeBytes > MIB) throw thrown
+    if ((thrown instanceof KvError && ['BadConfig', 'NoSpace'].includes(thrown.code)) || freeBytes > MIB) throw thrown
     throw new KvError('NoSpace', `the disk of ${directory} is full, the databases cannot be opened`, {
       hint: `free some space or delete ${ballastIn(directory)}, then start again`,
       cause: thrown,

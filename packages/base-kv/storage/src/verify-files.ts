@@ -1,17 +1,15 @@
 /**
  * Verifies a store's LevelDB files before LevelDB opens them. LevelDB silently skips corrupt log records, and reports a corrupt
- * table only when it reads the block. The journal verifies itself as it opens.
+ * table only when it reads the block.
  *
- * A corrupt database is quarantined as `NAME.corrupt`. The reasons go into `corruption.json` first and stay there until every
+ * A corrupt database is quarantined as `NAME.damaged`. The reasons go into `damage.json` first and stay there until every
  * replica is marked as corrupt, so a crash in between forgets nothing.
  */
 import { rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base'
 import { quarantinePath, readIfThere, removeDurably, writeDurably } from './durable-file.ts'
-import { journalFiles } from './journal/segment.ts'
 import { mirrorOf } from './level/log-mirror.ts'
-import type { LogEngineName } from './ports.ts'
 import { checkDatabase, type CheckOptions, inspectDatabase, namesIn } from './raw/check-database.ts'
 import { checkConsumedTables } from './raw/consumed-tables.ts'
 
@@ -31,7 +29,6 @@ export interface StoreFiles {
   readonly directory: string
   /** The store has no identity yet, so databases may be absent. */
   readonly isNew: boolean
-  readonly logEngine: LogEngineName
   /**
    * How to verify the `data` database. The log is always verified completely, since a start reads all its entries
    * anyway.
@@ -44,7 +41,7 @@ export interface StoreFiles {
  * @throws KvError Corrupt, StorageFailed
  */
 export async function verifyFiles(files: StoreFiles): Promise<readonly string[]> {
-  const { directory, isNew, logEngine, data } = files
+  const { directory, isNew, data } = files
   const earlier = await readRecord(directory)
   if (earlier.attempts >= ATTEMPTS_MAX) throw giveUp(directory, earlier.reasons)
   for (const name of ['log', mirrorOf('log'), 'data']) await undoInterruptedCreation(join(directory, name))
@@ -52,17 +49,16 @@ export async function verifyFiles(files: StoreFiles): Promise<readonly string[]>
   const quarantine: DatabaseName[] = []
   for (const name of ['log', 'data'] as const) {
     const path = join(directory, name)
-    const present = await engineIn(path)
-    if (!isNew && present === undefined) found.add(`database ${name} is gone`)
-    if (name === 'log' && logEngine === 'journal') continue
+    const isPresent = await isLevelDb(path)
+    if (!isNew && !isPresent) found.add(`database ${name} is gone`)
     const faults = await verifyDatabase(path, name === 'data' ? data : {})
     for (const fault of faults) found.add(fault)
-    if (faults.length > 0 || (present && earlier.quarantine?.includes(name))) quarantine.push(name)
+    if (faults.length > 0 || (isPresent && earlier.quarantine?.includes(name))) quarantine.push(name)
   }
   const reasons = [...found]
   const log = join(directory, 'log')
-  if (logEngine === 'leveldb' && !(await isIntact(mirrorOf(log)))) {
-    const isLogLost = !isNew && (quarantine.includes('log') || (await engineIn(log)) === undefined)
+  if (!(await isIntact(mirrorOf(log)))) {
+    const isLogLost = !isNew && (quarantine.includes('log') || !(await isLevelDb(log)))
     if (isLogLost) throw giveUp(directory, [...reasons, `${mirrorOf(log)} is missing or corrupt too`])
     // The mirror is rebuilt from the log.
     await rm(mirrorOf(log), { recursive: true, force: true })
@@ -93,14 +89,11 @@ async function undoInterruptedCreation(path: string): Promise<void> {
 }
 
 async function isIntact(path: string): Promise<boolean> {
-  return (await engineIn(path)) === 'leveldb' && (await checkDatabase(path)).length === 0
+  return (await isLevelDb(path)) && (await checkDatabase(path)).length === 0
 }
 
-/** The engine whose files are in a database directory, if any. */
-export async function engineIn(path: string): Promise<LogEngineName | undefined> {
-  const names = await namesIn(path)
-  if (names.includes('CURRENT')) return 'leveldb'
-  return journalFiles(names).length > 0 ? 'journal' : undefined
+export async function isLevelDb(path: string): Promise<boolean> {
+  return (await namesIn(path)).includes('CURRENT')
 }
 
 /** Records corruption found in open databases. The next start marks all replicas and quarantines the listed databases. */
@@ -109,8 +102,16 @@ export async function recordCorruption(
   reasons: readonly string[],
   quarantine: readonly DatabaseName[] = [],
 ): Promise<void> {
-  const { attempts } = await readRecord(directory)
-  await writeRecord(directory, { reasons, attempts, quarantine })
+  const earlier = await readRecord(directory)
+  await writeRecord(directory, {
+    reasons: [...new Set([...earlier.reasons, ...reasons])],
+    attempts: earlier.attempts,
+    quarantine: [...new Set([...(earlier.quarantine ?? []), ...quarantine])],
+  })
+}
+
+export async function hasCorruptionRecord(directory: string): Promise<boolean> {
+  return (await readRecord(directory)).reasons.length > 0
 }
 
 /** Call once every replica is durably marked. */
@@ -135,7 +136,7 @@ function recordIn(directory: string): string {
   return join(directory, 'damage.json')
 }
 
-function giveUp(directory: string, reasons: readonly string[]): KvError {
+export function giveUp(directory: string, reasons: readonly string[]): KvError {
   return new KvError('Corrupt', `store directory ${directory} is corrupt and cannot be opened: ${reasons.join('; ')}`, {
     hint: 'move the directory away and restart: the node joins as a new store and gets its replicas from the other nodes',
   })

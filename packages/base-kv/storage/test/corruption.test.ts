@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { describe, expect, test } from '@jest/globals'
 import { logIndex, type RangeId, replicaId } from '@base-kv/base'
 import { dataKeys } from '../src/data/data-keys.ts'
-import { MemoryDisk, openMemoryStorage, type LogEngineName, type Storage } from '../src/index.ts'
+import { MemoryDisk, openMemoryStorage, type Storage } from '../src/index.ts'
 import { logKeys } from '../src/log/log-keys.ts'
 import { checkDatabase } from '../src/raw/check-database.ts'
 import { parseLogFile } from '../src/raw/log-file.ts'
@@ -17,7 +17,6 @@ import {
   deps,
   entry,
   hard,
-  LOG_ENGINES,
   newReplica,
   open,
   R1,
@@ -37,16 +36,12 @@ const noisyValue = (index: number): string =>
 interface Prepared {
   /** LevelDB's logs have been turned into tables. */
   readonly tables: boolean
-  readonly logEngine?: LogEngineName
   readonly madeOf?: (index: number) => string
 }
 
 /** A folder with a log and data, closed. */
-async function prepare(
-  directory: string,
-  { tables, madeOf = shortValue, logEngine = 'leveldb' }: Prepared,
-): Promise<void> {
-  const storage = await open(directory, { logEngine })
+async function prepare(directory: string, { tables, madeOf = shortValue }: Prepared): Promise<void> {
+  const storage = await open(directory)
   await storage.createReplica(R1, newReplica())
   storage.log.append(R1, { hardState: hard(1, SELF) }, () => {})
   for (let index = 2; index <= ENTRIES; index++) {
@@ -209,11 +204,11 @@ describe('a flipped bit', () => {
   })
 })
 
-describe.each(LOG_ENGINES)('a lost tail, with the log on %s', (logEngine) => {
+describe('a lost tail', () => {
   test('a torn last record is not corruption', async () => {
     await using folder = await temporaryFolder()
     const directory = join(folder.path, 'node')
-    await prepare(directory, { tables: false, logEngine })
+    await prepare(directory, { tables: false })
     let storage = await open(directory)
     await storage.data.flushNow()
     await append(storage, R1, entry(ENTRIES + 1, 1, 'the last sync never returned'))
@@ -228,7 +223,7 @@ describe.each(LOG_ENGINES)('a lost tail, with the log on %s', (logEngine) => {
 
   test.each(['log', 'data'])('lost batches of %s are detected through the other database', async (database) => {
     await using folder = await temporaryFolder()
-    let storage = await open(folder.path, { logEngine })
+    let storage = await open(folder.path)
     await storage.createReplica(R1, newReplica())
     const lengths = { log: 0, data: 0 }
     for (const name of ['log', 'data'] as const) {
@@ -252,7 +247,7 @@ describe.each(LOG_ENGINES)('a lost tail, with the log on %s', (logEngine) => {
 
   test('a missing database is corruption, not an empty store', async () => {
     await using folder = await temporaryFolder()
-    await prepare(folder.path, { tables: true, madeOf: noisyValue, logEngine })
+    await prepare(folder.path, { tables: true, madeOf: noisyValue })
     await rm(join(folder.path, 'log'), { recursive: true })
     const storage = await open(folder.path)
     expect(storage.found).toMatchObject([

@@ -1,6 +1,5 @@
 /** One suite for every engine. */
 import { describe, expect, test } from '@jest/globals'
-import { Journal } from '../src/journal/journal.ts'
 import { LevelLog } from '../src/level/level-log.ts'
 import {
   memoryEngine,
@@ -47,15 +46,6 @@ const engines: Tested<Any>[] = [
     async use(run) {
       await using folder = await temporaryFolder()
       const engine = await LevelLog.open(`${folder.path}/log`)
-      await run(engine)
-      await engine.close()
-    },
-  },
-  {
-    name: 'journal',
-    async use(run) {
-      await using folder = await temporaryFolder()
-      const engine = await Journal.open({ directory: folder.path })
       await run(engine)
       await engine.close()
     },

@@ -45,8 +45,6 @@ export const deps: StorageDeps = { clock, timers, log: silentLog }
  */
 export const childEnv = { NODE_COMPILE_CACHE: join(tmpdir(), 'node-compile-cache'), ...process.env }
 
-export const LOG_ENGINES = ['leveldb', 'journal'] as const
-
 export const R1: RangeId = rangeId(1n, 1n)
 export const R2: RangeId = rangeId(1n, 2n)
 export const SELF = { store: storeId('00000000-0000-4000-8000-000000000001'), replica: replicaId(1) }

@@ -5,10 +5,9 @@ import { join } from 'node:path'
 import { assert, rangeIdToBytes, wholeKeySpace } from '@base-kv/base'
 import { fuzz } from '@base-kv/test-kit'
 import { type Frame, readFrames } from '../src/journal/frame.ts'
-import { Journal } from '../src/journal/journal.ts'
 import { journalFiles } from '../src/journal/segment.ts'
 import { readEntryList, readRecordList } from '../src/journal/operations.ts'
-import { entryKey, logKeys } from '../src/log/log-keys.ts'
+import { logKeys } from '../src/log/log-keys.ts'
 import {
   EntryEncoder,
   decodeEntry,
@@ -27,6 +26,7 @@ import { parseLogFile } from '../src/raw/log-file.ts'
 import { parseManifest } from '../src/raw/manifest.ts'
 import { decodeValue, PairEncoder } from '../src/data/value-codec.ts'
 import { bytes, entry, hard, open, OTHER, point, R1, record, SELF, temporaryFolder } from './fixtures.ts'
+import { unpackJournal } from './journal-archive.ts'
 
 const { replica } = SELF
 const pair = new PairEncoder()
@@ -101,18 +101,10 @@ test("LevelDB's own files, read before it opens them", async () => {
 
 test('files of the journal', async () => {
   await using folder = await temporaryFolder()
-  const journal = await Journal.open({ directory: folder.path })
-  for (let i = 1; i < 20; i++) {
-    const batch = journal.batch()
-    batch.put(entryKey(1, i), bytes(`entry ${i}`.repeat(i)))
-    batch.put(logKeys.replica(R1), bytes(`record ${i}`))
-    if (i % 5 === 0) batch.delEntries(1, i - 3, i - 2)
-    await batch.write()
-  }
-  await journal.close()
-  const [name] = journalFiles(readdirSync(folder.path))
+  const { directory } = unpackJournal('intact', folder.path)
+  const [name] = journalFiles(readdirSync(join(directory, 'log')))
   assert(name, 'there is a file')
-  const whole = readFileSync(join(folder.path, name.text))
+  const whole = readFileSync(join(directory, 'log', name.text))
   const frames: Frame[] = []
   readFrames(whole, name, (frame) => frames.push(frame))
   const found = await fuzz({

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { KvError } from '@base-kv/base'
 import { EngineStorage, type Disk } from '../src/engine-storage.ts'
 import { newIdentity } from '../src/identity.ts'
-import { Journal } from '../src/journal/journal.ts'
+import { LevelLog } from '../src/level/level-log.ts'
 import {
   openLevelEngine,
   type Engine,
@@ -99,17 +99,18 @@ export async function openGated(directory: string, options: Partial<StorageOptio
 }
 
 async function openLog(directory: string, gate: Gate): Promise<LogEngine> {
-  const journal = await Journal.open({ directory: join(directory, 'log') })
+  await mkdir(directory, { recursive: true })
+  const log = await LevelLog.open(join(directory, 'log'))
   return {
-    get: (key) => (gate.operations.gets++, journal.get(key)),
+    get: (key) => (gate.operations.gets++, log.get(key)),
     entries(logId, wanted) {
-      const entries = journal.entries(logId, wanted)
+      const entries = log.entries(logId, wanted)
       gate.operations.gets++
       for (const { length } of entries) gate.operations.entryBytes += length
       return entries
     },
     batch() {
-      const batch = journal.batch()
+      const batch = log.batch()
       return {
         ...gatedBatch(batch, gate),
         get bytes() {
@@ -118,11 +119,8 @@ async function openLog(directory: string, gate: Gate): Promise<LogEngine> {
         delEntries: (logId, from, to) => (gate.operations.deletes++, batch.delEntries(logId, from, to)),
       }
     },
-    readView() {
-      const view = journal.readView()
-      return { ...gatedView(view, gate), together: (slices) => view.together(slices) }
-    },
-    close: () => journal.close(),
+    readView: () => gatedView(log.readView(), gate),
+    close: () => log.close(),
   }
 }
 

@@ -99,7 +99,7 @@ test('a repair follows the writes in the write-ahead log, and never hides one', 
 
 test.each(['data', 'log', 'log-mirror'])('a store repairs database %s when it opens', async (name) => {
   await using folder = await temporaryFolder()
-  await (await open(folder.path, { logEngine: 'leveldb' })).close()
+  await (await open(folder.path)).close()
   const directory = join(folder.path, name)
   await divide(directory, undefined)
   await (await open(folder.path)).close()

@@ -7,8 +7,7 @@ import {
   entry,
   hard,
   newReplica,
-  LOG_ENGINES,
-  open as openStore,
+  open,
   OTHER,
   point,
   R1,
@@ -26,9 +25,7 @@ const read = (storage: Storage, from: number, to: number, bytesMax = 1 << 20) =>
     .entries(logIndex(from), logIndex(to), bytesMax)
     .map(({ index, term, data }) => `${index}@${term}:${text(data)}`)
 
-describe.each(LOG_ENGINES)('log store on %s', (logEngine) => {
-  const open: typeof openStore = (directory, options) => openStore(directory, { logEngine, ...options })
-
+describe('log store', () => {
   test('entries are readable once appended, and after a restart', async () => {
     await using folder = await temporaryFolder()
     let storage = await open(folder.path)

@@ -10,7 +10,7 @@ import { describe, expect, test } from '@jest/globals'
 import { KvError } from '@base-kv/base'
 import { ballastIn } from '../src/index.ts'
 import { checkLoad, startLoad, type Acknowledged } from './load-check.ts'
-import { append, entry, LOG_ENGINES, newReplica, open, R1, temporaryFolder } from './fixtures.ts'
+import { append, entry, newReplica, open, R1, temporaryFolder } from './fixtures.ts'
 
 const run = promisify(execFile)
 const MIB = 1024 * 1024
@@ -66,7 +66,7 @@ async function cutPower(path: string): Promise<void> {
   await run('perl', ['-e', script, path])
 }
 
-withExt4.each(LOG_ENGINES)('power cut, with the log on %s', (logEngine) => {
+withExt4('power cut', () => {
   test('loses only what was not acknowledged, and ends the process with 74', async () => {
     await using folder = await temporaryFolder()
     const image = await createImage(folder.path)
@@ -77,7 +77,7 @@ withExt4.each(LOG_ENGINES)('power cut, with the log on %s', (logEngine) => {
       const load = startLoad(data, acknowledged)
       try {
         if (cut > 0) await checkLoad(data, acknowledged)
-        else await (await open(data, { logEngine })).close()
+        else await (await open(data)).close()
         load.go()
         const target = acknowledged.entry + 100 + cut * 71
         await load.line((line) => Number(/^entry (\d+)/.exec(line)?.[1]) >= target)
@@ -99,14 +99,14 @@ withExt4.each(LOG_ENGINES)('power cut, with the log on %s', (logEngine) => {
   })
 })
 
-withTmpfs.each(LOG_ENGINES)('full disk, with the log on %s', (logEngine) => {
+withTmpfs('full disk', () => {
   test('exits with 74, loses no acknowledged write, and a restart reports the full disk', async () => {
     await using folder = await temporaryFolder()
     await using disk = await mountTmpfs(join(folder.path, 'mount'), 24 * MIB)
     const acknowledged: Acknowledged = { entry: 0, flushed: 0, votes: new Map() }
     const data = join(disk.path, 'node')
     const filler = join(disk.path, 'filler')
-    await (await open(data, { logEngine })).close()
+    await (await open(data)).close()
     const load = startLoad(data, acknowledged)
     load.go()
     await load.line((line) => line === 'entry 200')
@@ -127,7 +127,7 @@ withTmpfs.each(LOG_ENGINES)('full disk, with the log on %s', (logEngine) => {
     await using folder = await temporaryFolder()
     await using disk = await mountTmpfs(join(folder.path, 'mount'), 24 * MIB)
     const data = join(disk.path, 'node')
-    const storage = await open(data, { logEngine, diskFreeBytesMin: 4 * MIB, ballastBytes: 1 * MIB })
+    const storage = await open(data, { diskFreeBytesMin: 4 * MIB, ballastBytes: 1 * MIB })
     expect(storage.space.low).toBe(false)
     await storage.createReplica(R1, newReplica())
     await writeFile(join(disk.path, 'filler'), Buffer.alloc(storage.space.freeBytes - 4 * MIB - 200_000))

@@ -142,7 +142,7 @@ test('a requested compaction reports its progress until it ends', async () => {
 
 test('an idle LevelDB log frees its compacted entries, over several batches', async () => {
   await using folder = await temporaryFolder()
-  let storage = await open(folder.path, { logEngine: 'leveldb' })
+  let storage = await open(folder.path)
   await storage.createReplica(R1, newReplica())
   await append(
     storage,

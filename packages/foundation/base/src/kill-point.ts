@@ -69,6 +69,14 @@ export const killPoints = [
   'log.cut',
   /** The new first index is durable; the compacted entries still exist. */
   'log.shortened',
+  /** Part of a journal is copied to LevelDB. */
+  'journal.copy',
+  /** The whole copy is durable beside the journal; the identity still names the journal. */
+  'journal.copied',
+  /** The identity names LevelDB; the journal still exists. */
+  'journal.committed',
+  /** One file of the journal is removed. */
+  'journal.remove',
 ] as const
 
 export type KillPoint = (typeof killPoints)[number]

@@ -49,8 +49,7 @@ export async function runOverloadBench(
   await using run = beginRun(signal)
   const { children, startedAt, machine } = run
   // Nodes inherit no settings from the environment, except this one, which selects the engine under test.
-  const { BASE_KV_STORAGE_LOG_ENGINE } = process.env
-  const system = await startOurs(children, CLONE, { environment: { BASE_KV_STORAGE_LOG_ENGINE } })
+  const system = await startOurs(children, CLONE)
   const living = await loseFollower(system)
   const { range: before, address } = await leaderOf(system)
   const steps: Step[] = []

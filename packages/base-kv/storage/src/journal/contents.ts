@@ -1,20 +1,21 @@
-/** The journal's in-memory state: all records, and the position of each entry. */
-import { assert } from '@base-kv/base'
-import { asBuffer } from '../byte-codec.ts'
-import type { RequestedEntries } from '../engine.ts'
-import { isEntryKey, readEntryKey } from '../log/log-keys.ts'
-import type { FileName } from './frame.ts'
-import { Positions, type Place } from './positions.ts'
-import { readEntryList, readRecordList, type EntryVisitor, type RecordVisitor } from './operations.ts'
-import { Segment } from './segment.ts'
+/** What a journal's frames add up to: all records, and the position of each live entry. */
+import type { Pair } from '../engine.ts'
+import { entryKey, logKeys } from '../log/log-keys.ts'
+import type { Frame } from './frame.ts'
+import { readEntryList, readRecordList } from './operations.ts'
+import { type Place, Positions } from './positions.ts'
+import { readEntries } from './segment.ts'
 
 /**
  * A larger gap in a log's indexes can only come from corruption, so the entries before it are dropped. No log has this
- * many entries: a log holds hundreds of commands per entry by the time it grows to gigabytes. Smaller gaps are normal at startup, which may read relocated early entries last.
+ * many entries: a log holds hundreds of commands per entry by the time it grows to gigabytes. Smaller gaps are normal,
+ * because the journal relocated early entries to later files.
  */
 const HOLE_MAX = 16_000_000
+/** An upper bound on what LevelDB stores for a pair beside its value. */
+const PAIR_OVERHEAD_BYTES = 48
 
-/** The journal's internal records, hidden from callers. */
+/** The journal's own records, whose keys begin with `j`. They are no part of the Raft log. */
 export const OWN = {
   /** Number of the oldest file that is needed. */
   oldest: 'joldest',
@@ -22,134 +23,83 @@ export const OWN = {
   lack: 'jlack',
 } as const
 
-export const isOwn = (name: string): boolean => name.startsWith('j')
-
-export interface WrittenFrame {
-  readonly segment: Segment
-  /** Where its entries begin in the file. */
-  readonly entriesAt: number
-  /** Null: not readable. */
-  readonly entries: Buffer | null
-  readonly records: Buffer | null
-}
-
-export class Contents implements RecordVisitor {
+export class Contents {
   /** Keys have one character per byte. */
-  readonly records = new Map<string, Uint8Array>()
-  /** By log id. */
-  readonly logs = new Map<number, Positions>()
-  /** By their ids, oldest first. */
-  readonly segments = new Map<number, Segment>()
-  #segments = 0
-  /** Incremented by each change. */
-  version = 0
+  readonly records = new Map<string, Buffer>()
+  /** By log ID. */
+  readonly #logs = new Map<number, Positions>()
+  /** The paths of the files. Segment 1 is the first. */
+  readonly #paths: readonly string[]
 
-  get oldest(): Segment | undefined {
-    return this.segments.values().next().value
+  constructor(paths: readonly string[]) {
+    this.#paths = paths
   }
 
-  addSegment(directory: string, name: FileName): Segment {
-    const segment = new Segment(++this.#segments, name, directory)
-    this.segments.set(segment.id, segment)
-    return segment
+  /** Whether the store has ever had a replica. */
+  get hasReplicas(): boolean {
+    const kinds = [logKeys.replicas, logKeys.tombstones].map(({ start }) => start[0])
+    return this.records.keys().some((name) => kinds.includes(name.charCodeAt(0)))
+  }
+
+  /** The space that the pairs take in LevelDB. */
+  get bytes(): number {
+    let bytes = 0
+    for (const log of this.#logs.values()) for (const [, { length }] of log) bytes += length + PAIR_OVERHEAD_BYTES
+    for (const { length } of this.records.values()) bytes += length + PAIR_OVERHEAD_BYTES
+    return bytes
   }
 
   /** @throws KvError Corrupt */
-  apply({ segment, entriesAt, entries, records }: WrittenFrame): void {
-    this.version++
-    if (entries !== null) readEntryList(entries, this.#entriesOf(segment, entriesAt))
-    if (records !== null) readRecordList(records, this)
+  apply(segment: number, { entriesAt, entries, records }: Frame): void {
+    if (entries !== null) {
+      readEntryList(entries, {
+        entry: (logId, index, at, length) => {
+          const log = this.#logs.getOrInsertComputed(logId, () => new Positions())
+          if (index > log.to + HOLE_MAX || index < log.from - HOLE_MAX) log.drop(log.from, log.to)
+          log.set(index, { segment, at: entriesAt + at, length })
+        },
+        drop: (logId, from, to) => this.#logs.get(logId)?.drop(from, to),
+      })
+    }
+    if (records !== null) {
+      readRecordList(records, {
+        record: (key, value) => {
+          // A view of the value would keep its whole file in memory.
+          if (value !== null) this.records.set(key.toString('latin1'), Buffer.from(value))
+          else this.records.delete(key.toString('latin1'))
+        },
+        restart: () => this.records.clear(),
+      })
+    }
   }
 
   /**
-   * A copy.
-   * @throws KvError Corrupt when the file is shorter than it was
+   * The entries in key order, in pages of about `pageBytes`, and then the records of the Raft log.
+   * @throws KvError Corrupt when a file is shorter than it was
    */
-  get(key: Uint8Array): Uint8Array | undefined {
-    if (!isEntryKey(key)) {
-      const record = this.records.get(asBuffer(key).toString('latin1'))
-      return record && Uint8Array.from(record)
-    }
-    const { logId, index } = readEntryKey(asBuffer(key))
-    const place = this.logs.get(logId)?.get(index)
-    return place && this.read([place])[0]
-  }
-
-  /** @throws KvError Corrupt when the file is shorter than it was */
-  entries(logId: number, { from, to, bytesMax }: RequestedEntries): readonly Buffer[] {
-    const log = this.logs.get(logId)
-    const places: Place[] = []
+  *pages(pageBytes: number): Generator<readonly Pair[]> {
+    let page: { readonly key: Uint8Array; readonly place: Place }[] = []
     let bytes = 0
-    for (let index = from; index <= to; index++) {
-      const place = log?.get(index)
-      if (place === undefined) break
-      bytes += place.length
-      if (places.length > 0 && bytes > bytesMax) break
-      places.push(place)
+    const take = (): Pair[] => {
+      const bySegment = Map.groupBy(page, ({ place }) => place.segment)
+      page = []
+      bytes = 0
+      return [...bySegment].flatMap(([segment, wanted]) => {
+        const places = wanted.map(({ place }) => place)
+        const entries = readEntries(this.#paths[segment - 1] as string, places)
+        return wanted.map(({ key }, at): Pair => [key, entries[at] as Buffer])
+      })
     }
-    return this.read(places)
-  }
-
-  /** Entries, in the order of `places`. */
-  read(places: readonly Place[]): Buffer[] {
-    const found: Buffer[] = []
-    for (let from = 0; from < places.length;) {
-      const { segment } = places[from] as Place
-      let to = from
-      while (places[to]?.segment === segment) to++
-      const of = this.segments.get(segment)
-      assert(of !== undefined, 'a file of the journal goes when none of its entries is needed')
-      found.push(...of.read(places.slice(from, to)))
-      from = to
+    for (const [logId, log] of [...this.#logs].sort(([a], [b]) => a - b)) {
+      for (const [index, place] of log) {
+        page.push({ key: entryKey(logId, index), place })
+        bytes += place.length
+        if (bytes >= pageBytes) yield take()
+      }
     }
-    return found
-  }
-
-  /** Lazily yields the entries of a file that are still live. */
-  *entriesIn({ id }: Segment): Generator<{ readonly logId: number; readonly index: number; readonly place: Place }> {
-    for (const [logId, log] of this.logs) {
-      for (let index = log.nextIn(id, 0); index !== undefined; index = log.nextIn(id, index + 1))
-        yield { logId, index, place: log.get(index) as Place }
-    }
-  }
-
-  record(key: Buffer, value: Buffer | null): void {
-    const name = key.toString('latin1')
-    if (value === null) {
-      this.records.delete(name)
-      return
-    }
-    // Most records are rewritten often at the same length, so update in place. Never retain a view of a larger buffer.
-    const known = this.records.get(name)
-    if (known?.length === value.length) known.set(value)
-    else this.records.set(name, Uint8Array.from(value))
-  }
-
-  restart(): void {
-    this.records.clear()
-  }
-
-  #entriesOf(segment: Segment, entriesAt: number): EntryVisitor {
-    return {
-      entry: (logId, index, at, length) => {
-        let log = this.logs.get(logId)
-        if (log === undefined) this.logs.set(logId, (log = new Positions()))
-        if (!log.isEmpty && (index > log.to + HOLE_MAX || index < log.from - HOLE_MAX))
-          log.drop(log.from, log.to, this.#free)
-        const before = log.set(index, { segment: segment.id, at: entriesAt + at, length })
-        if (before !== undefined) this.#free(before.segment, before.length)
-        segment.live += length
-      },
-      drop: (logId, from, to) => {
-        const log = this.logs.get(logId)
-        log?.drop(from, to, this.#free)
-        if (log?.isEmpty) this.logs.delete(logId)
-      },
-    }
-  }
-
-  readonly #free = (segment: number, length: number): void => {
-    const of = this.segments.get(segment)
-    if (of !== undefined) of.live -= length
+    yield take()
+    yield [...this.records].flatMap(([name, value]): Pair[] =>
+      name.startsWith('j') ? [] : [[Buffer.from(name, 'latin1'), value]],
+    )
   }
 }

@@ -11,14 +11,14 @@
  * | 4     | CRC-32 of these 32 bytes, seeded with the file's salt, so a frame inside a value is invalid   |
  *
  * Entries and records have separate checksums, because a lost vote is worse than a lost entry. A torn write is not
- * corruption. Frames are written one at a time, so only the last can be torn: the file ends inside it or, if a power cut
+ * corruption. Frames were written one at a time, so only the last can be torn: the file ends inside it or, if a power cut
  * persisted the length but not the contents, it has more zeroed sectors than its header records.
  */
 import { crc32 } from 'node:zlib'
-import { readU64, writeU64 } from '../byte-codec.ts'
+import { readU64 } from '../byte-codec.ts'
 import { countEmptySectors, SECTOR } from '../raw/empty-sector.ts'
 
-export const FRAME_HEADER = 36
+const FRAME_HEADER = 36
 const MAGIC = Buffer.from('bkvj')
 
 export interface Frame {
@@ -34,30 +34,8 @@ export interface Frame {
   readonly hasGap: boolean
 }
 
-/** Where a frame will be written. */
-export interface FramePlace {
-  /** The file's random 32-bit salt. */
-  readonly salt: number
-  /** Offset in the file. */
-  readonly at: number
-  readonly number: number
-}
-
-/** Writes the header and checksums of a frame whose body is in place: entries up to `recordsAt`, then records. */
-export function sealFrame(frame: Buffer, recordsAt: number, { salt, at, number }: FramePlace): void {
-  MAGIC.copy(frame)
-  frame.writeUInt32BE(recordsAt - FRAME_HEADER, 4)
-  frame.writeUInt32BE(frame.length - recordsAt, 8)
-  writeU64(frame, number, 12)
-  frame.writeUInt32BE(countEmptySectors(frame.subarray(FRAME_HEADER), at + FRAME_HEADER), 20)
-  frame.writeUInt32BE(crc32(frame.subarray(FRAME_HEADER, recordsAt)), 24)
-  frame.writeUInt32BE(crc32(frame.subarray(recordsAt)), 28)
-  frame.writeUInt32BE(headerChecksum(frame, 0, salt), 32)
-}
-
 export interface FileEnd {
-  /** Where the last whole frame begins, and where it ends. */
-  readonly last: number
+  /** Where the last whole frame ends. */
   readonly end: number
   /** Number of the frame that is to follow. */
   readonly next: number
@@ -76,7 +54,6 @@ export interface FileName {
 /** Visits a file's frames in order, continuing past corruption. */
 export function readFrames(bytes: Uint8Array, { first, salt }: FileName, visit: (frame: Frame) => void): FileEnd {
   const file = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-  let last = 0
   let at = 0
   let next = first
   let [corruption, hidesRecords]: [string | null, boolean] = [null, false]
@@ -94,7 +71,6 @@ export function readFrames(bytes: Uint8Array, { first, salt }: FileName, visit: 
       if (frame.entries === null) found('its entries fail their checksum', false)
       if (frame.records === null) found('its records fail their checksum', true)
       visit(frame)
-      last = at
       at = frame.end
       next = frame.number + 1
       continue
@@ -105,7 +81,7 @@ export function readFrames(bytes: Uint8Array, { first, salt }: FileName, visit: 
     if (following < 0) break
     at = following
   }
-  return { last, end: at, next, corruption, hidesRecords }
+  return { end: at, next, corruption, hidesRecords }
 }
 
 const CUT_OFF = 'cut off'

@@ -1,9 +1,6 @@
-/**
- * A frame's body: a list of log entries and a list of records (all other keys). It is parsed at startup, and after each
- * write to update the in-memory state.
- */
+/** A frame's body: a list of log entries and a list of records (all other keys). */
 import { KvError } from '@base-kv/base'
-import { readU64, writeU64 } from '../byte-codec.ts'
+import { readU64 } from '../byte-codec.ts'
 
 // Entries: log id (8), index (8), length (4), the entry. Dropped ones: log id, first index, DROP, last index (8).
 const ENTRY_HEADER = 20
@@ -24,74 +21,6 @@ export interface RecordVisitor {
   record(key: Buffer, value: Buffer | null): void
   /** Starts a checkpoint: all records follow, and earlier ones are obsolete. */
   restart(): void
-}
-
-/** A growable, reusable buffer. */
-export class OperationList {
-  #buffer: Buffer
-  length = 0
-
-  constructor(bytes: number) {
-    this.#buffer = Buffer.allocUnsafeSlow(bytes)
-  }
-
-  /** Reserves `head` bytes at the start for the caller. */
-  clear(head = 0): void {
-    this.length = head
-  }
-
-  /** Valid until something is added. */
-  get bytes(): Buffer {
-    return this.#buffer.subarray(0, this.length)
-  }
-
-  get capacity(): number {
-    return this.#buffer.length
-  }
-
-  /** `numbers`: log id and index, 16 bytes. */
-  putEntry(numbers: Uint8Array, entry: Uint8Array): void {
-    const at = this.#reserve(ENTRY_HEADER + entry.length)
-    this.#buffer.set(numbers, at)
-    this.#buffer.writeUInt32BE(entry.length, at + 16)
-    this.#buffer.set(entry, at + ENTRY_HEADER)
-  }
-
-  dropEntries(logId: number, from: number, to: number): void {
-    const at = this.#reserve(ENTRY_HEADER + 8)
-    writeU64(this.#buffer, logId, at)
-    writeU64(this.#buffer, from, at + 8)
-    this.#buffer.writeUInt32BE(DROP, at + 16)
-    writeU64(this.#buffer, to, at + ENTRY_HEADER)
-  }
-
-  record(key: Uint8Array, value: Uint8Array | null): void {
-    const at = this.#reserve(RECORD_HEADER + key.length + (value?.length ?? 0))
-    this.#buffer.writeUInt8(key.length, at)
-    this.#buffer.writeUInt32BE(value?.length ?? DELETED, at + 1)
-    this.#buffer.set(key, at + RECORD_HEADER)
-    if (value !== null) this.#buffer.set(value, at + RECORD_HEADER + key.length)
-  }
-
-  restart(): void {
-    this.record(new Uint8Array(0), null)
-  }
-
-  add(bytes: Uint8Array): void {
-    const at = this.#reserve(bytes.length)
-    this.#buffer.set(bytes, at)
-  }
-
-  #reserve(bytes: number): number {
-    const at = this.length
-    this.length += bytes
-    if (this.length > this.#buffer.length) {
-      const larger = Buffer.allocUnsafeSlow(Math.max(2 * this.#buffer.length, this.length))
-      this.#buffer.copy(larger, 0, 0, at)
-      this.#buffer = larger
-    }
-    return at
-  }
 }
 
 /** @throws KvError Corrupt */

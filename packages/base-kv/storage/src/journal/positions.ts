@@ -22,37 +22,18 @@ export class Positions {
     return this.from + this.#count - 1
   }
 
-  get isEmpty(): boolean {
-    return this.#count === 0
-  }
-
-  get(index: number): Place | undefined {
-    if (index < this.from || index > this.to) return undefined
-    const cell = this.#cell(index)
-    const segment = this.#cells[cell] as number
-    if (segment === 0) return undefined
-    return { segment, at: this.#cells[cell + 1] as number, length: this.#cells[cell + 2] as number }
-  }
-
-  /** @returns where it was before */
-  set(index: number, { segment, at, length }: Place): Place | undefined {
-    const before = this.get(index)
+  set(index: number, { segment, at, length }: Place): void {
     this.#cover(index)
     const cell = this.#cell(index)
     this.#cells[cell] = segment
     this.#cells[cell + 1] = at
     this.#cells[cell + 2] = length
-    return before
   }
 
-  /** Drops [from, to], calling `freed` for each entry that existed. */
-  drop(from: number, to: number, freed: (segment: number, length: number) => void): void {
-    for (let index = Math.max(from, this.from); index <= Math.min(to, this.to); index++) {
-      const cell = this.#cell(index)
-      if (this.#cells[cell] === 0) continue
-      freed(this.#cells[cell] as number, this.#cells[cell + 2] as number)
-      this.#cells[cell] = 0
-    }
+  /** Drops [from, to]. */
+  drop(from: number, to: number): void {
+    for (let index = Math.max(from, this.from); index <= Math.min(to, this.to); index++)
+      this.#cells[this.#cell(index)] = 0
     while (this.#count > 0 && this.#cells[this.#cell(this.from)] === 0) {
       this.#head++
       this.#count--
@@ -62,12 +43,13 @@ export class Positions {
     if (this.#count * 4 < this.#capacity && this.#capacity > SMALLEST) this.#move(0, 2 * this.#count)
   }
 
-  /** The first index at or after `index` whose entry is in `segment`. */
-  nextIn(segment: number, index: number): number | undefined {
-    for (let next = Math.max(index, this.from); next <= this.to; next++) {
-      if (this.#cells[this.#cell(next)] === segment) return next
+  /** The entries in the order of their indexes. */
+  *[Symbol.iterator](): Generator<readonly [index: number, place: Place]> {
+    for (let index = this.from; index <= this.to; index++) {
+      const cell = this.#cell(index)
+      const [segment = 0, at = 0, length = 0] = this.#cells.subarray(cell, cell + WIDTH)
+      if (segment !== 0) yield [index, { segment, at, length }]
     }
-    return undefined
   }
 
   get #capacity(): number {

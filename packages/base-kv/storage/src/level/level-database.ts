@@ -24,7 +24,7 @@ export interface DatabaseOptions {
   readonly openTablesMax?: number
   /**
    * The process's compaction thread that serves this database; default `log`. A compaction of the data takes seconds, and a
-   * Raft log on the same thread could not flush its memtable meanwhile (docs/adr/0015-two-log-engines.md).
+   * Raft log on the same thread could not flush its memtable meanwhile (docs/adr/0015-log-on-leveldb.md).
    */
   readonly thread?: 'log' | 'data'
 }

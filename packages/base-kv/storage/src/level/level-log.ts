@@ -1,5 +1,5 @@
 /** The Raft log on LevelDB. */
-import type { EngineBatch, LogBatch, LogEngine, LogView, RequestedEntries } from '../engine.ts'
+import type { EngineBatch, EngineView, LogBatch, LogEngine, RequestedEntries } from '../engine.ts'
 import { type LevelEngine, openLevelDatabase } from '../level-engine.ts'
 import { entryKey } from '../log/log-keys.ts'
 import { LogMirror } from './log-mirror.ts'
@@ -60,21 +60,8 @@ export class LevelLog implements LogEngine {
     return new LevelLogBatch(this.engine.batch(), this.#mirror)
   }
 
-  readView(): LogView {
-    const view = this.engine.readView()
-    return {
-      get: (key) => view.get(key),
-      iterate: (options) => view.iterate(options),
-      close: () => view.close(),
-      [Symbol.asyncDispose]: () => view.close(),
-      async *together(slices) {
-        for (const [slice, bounds] of slices.entries()) {
-          await using iterator = view.iterate(bounds)
-          for (let pairs = await iterator.next(); pairs.length > 0; pairs = await iterator.next())
-            yield [{ slice, pairs }]
-        }
-      },
-    }
+  readView(): EngineView {
+    return this.engine.readView()
   }
 
   async close(): Promise<void> {

@@ -21,8 +21,7 @@ export interface MaintenanceDeps extends Omit<ReclaimDeps, 'engine'> {
   readonly scrub: ScrubRecord
   /** Whether the start has left tables unverified. The scrub then begins at once. */
   readonly hasSkippedTables: boolean
-  /** null for the journal, which verifies every read and deletes whole files. */
-  readonly raftLog: LevelEngine | null
+  readonly raftLog: LevelEngine
   /** Called once, for the first corrupt table. */
   onCorrupt(database: 'log' | 'data', reason: string): Promise<void>
 }
@@ -30,7 +29,7 @@ export interface MaintenanceDeps extends Omit<ReclaimDeps, 'engine'> {
 export class Maintenance {
   readonly #scrubber: Scrubber
   readonly #data: SpaceReclaimer
-  readonly #log: SpaceReclaimer | null
+  readonly #log: SpaceReclaimer
   readonly #scrub: ScrubRecord
   #cancelSave = (): void => {}
   #reported: Promise<void> | null = null
@@ -38,7 +37,7 @@ export class Maintenance {
   constructor(options: StorageOptions, deps: MaintenanceDeps) {
     const { data, raftLog, scrub } = deps
     this.#scrub = data.tables.position = scrub
-    this.#scrubber = new Scrubber(raftLog ? [data.tables, raftLog.tables] : [data.tables], options, deps)
+    this.#scrubber = new Scrubber([data.tables, raftLog.tables], options, deps)
     const attach = (name: 'log' | 'data', engine: LevelEngine): SpaceReclaimer => {
       engine.onReadError = () => this.#scrubber.hurry()
       engine.tables.onCorrupt = (reason) => {
@@ -49,7 +48,7 @@ export class Maintenance {
       return new SpaceReclaimer({ ...RECLAIM[name], checkMs: options.reclaimCheckMs }, { ...deps, engine })
     }
     this.#data = attach('data', data)
-    this.#log = raftLog && attach('log', raftLog)
+    this.#log = attach('log', raftLog)
     if (deps.hasSkippedTables) this.#scrubber.begin()
     const saveLater = (): void => {
       this.#cancelSave = deps.timers.after(SAVE_SCRUB_MS, () => {
@@ -66,7 +65,7 @@ export class Maintenance {
 
   async stop(): Promise<void> {
     this.#cancelSave()
-    await Promise.allSettled([this.#scrubber.stop(), this.#data.stop(), this.#log?.stop(), this.#reported])
+    await Promise.allSettled([this.#scrubber.stop(), this.#data.stop(), this.#log.stop(), this.#reported])
     await this.#scrub.save()
   }
 }

@@ -18,7 +18,7 @@ import {
 } from './log-records.ts'
 import type { LogGarbage } from './log-flush.ts'
 import { NEXT_LOG_ID_VERSION, type FoundLogs } from './log-store.ts'
-import type { EngineView, IterateOptions, LogEngine, LogView, Pair } from '../engine.ts'
+import type { EngineView, IterateOptions, LogEngine, Pair } from '../engine.ts'
 import { RangeLog } from './range-log.ts'
 
 /**
@@ -76,14 +76,14 @@ export async function recoverLogs(engine: LogEngine): Promise<RecoveredLogs> {
   return { logs, tombstones, installations, halves, corrupt, garbage, nextLogId }
 }
 
-async function readEntries(view: LogView, logs: readonly RangeLog[]): Promise<FoundEntries[]> {
+async function readEntries(view: EngineView, logs: readonly RangeLog[]): Promise<FoundEntries[]> {
   const found = logs.map((log) => new FoundEntries(log))
-  const bounds = logs.map(({ logId, snapshot }) => ({
-    start: entryKey(logId, snapshot.index + 1),
-    end: entryKey(logId + 1, 0),
-  }))
-  for await (const parts of view.together(bounds))
-    for (const { slice, pairs: entries } of parts) for (const pair of entries) found[slice]?.add(pair)
+  for (const entries of found) {
+    const { logId, snapshot } = entries.log
+    await using iterator = view.iterate({ start: entryKey(logId, snapshot.index + 1), end: entryKey(logId + 1, 0) })
+    for (let page = await iterator.next(); page.length > 0; page = await iterator.next())
+      for (const pair of page) entries.add(pair)
+  }
   return found
 }
 

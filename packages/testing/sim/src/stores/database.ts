@@ -8,7 +8,7 @@ import {
   type Engine,
   entriesOf,
   type LogEngine,
-  type LogView,
+  type EngineView,
   type Pair,
   type Pairs,
   PairsBatch,
@@ -153,7 +153,7 @@ export class SimDatabase {
           assert(sync, 'every batch of these databases is synced')
           return this.#write(changes, deps)
         }),
-      readView: (): LogView => {
+      readView: (): EngineView => {
         before('readView')
         this.#isShared = true
         const read = (run: () => void): void => (this.readsAtOnce ? run() : deps.later(deps.readMs(), run))
@@ -246,7 +246,7 @@ class FailingView extends PairsView {
     return super.get(key)
   }
 
-  override iterate(options: Parameters<LogView['iterate']>[0]): ReturnType<LogView['iterate']> {
+  override iterate(options: Parameters<EngineView['iterate']>[0]): ReturnType<EngineView['iterate']> {
     const iterator = super.iterate(options)
     const next = iterator.next.bind(iterator)
     iterator.next = async (step) => {

@@ -1,58 +1,13 @@
-/** Choosing the engine of the Raft log, and how the LevelDB log survives corruption. */
+/** How the Raft log and its mirror survive corruption. */
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import { replicaId } from '@base-kv/base'
-import { engineIn } from '../src/verify-files.ts'
-import { append, entry, hard, LOG_ENGINES, newReplica, open, R1, R2, SELF, temporaryFolder } from './fixtures.ts'
-
-test.each(LOG_ENGINES)('a store created with %s keeps that engine', async (logEngine) => {
-  await using folder = await temporaryFolder()
-  const other = logEngine === 'leveldb' ? 'journal' : 'leveldb'
-  await (await open(folder.path, { logEngine })).close()
-  // As after a crash in the first start.
-  await rm(join(folder.path, 'identity.json'))
-  let storage = await open(folder.path, { logEngine: other })
-  await storage.createReplica(R1, newReplica())
-  await storage.close()
-  storage = await open(folder.path, { logEngine: other })
-  await storage.close()
-  expect(storage.found).toMatchObject([{ state: 'ok' }])
-  expect(await engineIn(join(folder.path, 'log'))).toBe(logEngine)
-  // The first release opens format 1 and refuses anything higher.
-  expect(storage.identity.formatVersion).toBe(logEngine === 'journal' ? 1 : 3)
-})
-
-test.each(LOG_ENGINES)('a store with %s gets format 4 at level 3, and keeps its engine', async (logEngine) => {
-  await using folder = await temporaryFolder()
-  let storage = await open(folder.path, { logEngine })
-  await storage.createReplica(R1, newReplica())
-  await storage.enableLevel(2)
-  expect(storage.identity.formatVersion).toBe(logEngine === 'journal' ? 2 : 3)
-  await storage.enableLevel(3)
-  await storage.close()
-  storage = await open(folder.path, { logEngine: logEngine === 'leveldb' ? 'journal' : 'leveldb' })
-  await storage.close()
-  expect(storage.identity).toMatchObject({ formatVersion: 4, level: 3 })
-  expect(storage.found).toMatchObject([{ state: 'ok' }])
-  expect(await engineIn(join(folder.path, 'log'))).toBe(logEngine)
-})
-
-test.each(LOG_ENGINES)('an empty store with %s returns to its first level and format', async (logEngine) => {
-  await using folder = await temporaryFolder()
-  let storage = await open(folder.path, { logEngine })
-  const { identity } = storage
-  await storage.enableLevel(3)
-  await storage.resetLevel?.()
-  await storage.close()
-  storage = await open(folder.path, { logEngine })
-  await storage.close()
-  expect(storage.identity).toEqual(identity)
-})
+import { append, entry, hard, newReplica, open, R1, R2, SELF, temporaryFolder } from './fixtures.ts'
 
 /** A LevelDB log with a table and a write-ahead log; the vote and the tombstone are only in the latter. */
 async function prepare(directory: string): Promise<void> {
-  let storage = await open(directory, { logEngine: 'leveldb' })
+  let storage = await open(directory)
   for (const range of [R1, R2]) await storage.createReplica(range, newReplica(3))
   await append(storage, R1, entry(2, 1, 'a'))
   await storage.close()
