@@ -5,7 +5,7 @@ import { recoverData } from './data/data-recovery.ts'
 import { dataKeys, slotRange } from './data/data-keys.ts'
 import { BufferedDataStore } from './data/data-store.ts'
 import { joinProvenance } from './data/provenance.ts'
-import { FORMAT_VERSION, missingIdentity, withLevel, withoutLevel } from './identity.ts'
+import { FORMAT_VERSION, missingIdentity, OPENING_LEVEL, withLevel } from './identity.ts'
 import { logKeys } from './log/log-keys.ts'
 import { recoverLogs } from './log/log-recovery.ts'
 import { GroupLogStore } from './log/log-store.ts'
@@ -152,7 +152,7 @@ export class EngineStorage implements Storage {
   }
 
   resetLevel(): Promise<void> {
-    return this.#changeIdentity(() => (this.level > 1 ? withoutLevel(this.#identity) : null))
+    return this.#changeIdentity(() => (this.level > OPENING_LEVEL ? withLevel(this.#identity, OPENING_LEVEL) : null))
   }
 
   /** @param change runs after the earlier writes, and returns null if there is nothing to write */

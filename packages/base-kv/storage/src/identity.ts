@@ -7,17 +7,14 @@ import { readIfThere, writeDurably } from './durable-file.ts'
 import type { StoreIdentity } from './ports.ts'
 
 export const FORMAT_VERSION = 1
-/** The lowest format of a store whose Raft log is on LevelDB. Releases without that engine refuse it. */
+/** The lowest format of a store whose Raft log is on LevelDB. A release that knows only journals refuses it. */
 const LEVELDB_LOG_FORMAT = 3
-/** The lowest format of a store at feature level 2. */
-const LEVEL_2_FORMAT = 2
-/** The format of a store at feature level 3, with either log engine. Only `logEngine` distinguishes them. */
-export const LEVEL_3_FORMAT = 4
-/** The format of a store at feature level 4. */
-const LEVEL_4_FORMAT = 5
+/** From this format on, the key order of a store has been repaired (raw/key-order-repair.ts). */
+export const REPAIRED_FORMAT = 4
+/** Every store is raised to this feature level when it opens. Its ranges follow through their logs. */
+export const OPENING_LEVEL = 5
 /** The format of a store at feature level 5. */
-const LEVEL_5_FORMAT = 6
-const LATEST_FORMAT = LEVEL_5_FORMAT
+const LATEST_FORMAT = 6
 const FILE = 'identity.json'
 
 export function newIdentity(cluster: string, clock: Clock): StoreIdentity {
@@ -69,19 +66,12 @@ export async function readStoreId(directory: string): Promise<StoreId | undefine
   return text === undefined ? undefined : parseIdentity(join(directory, FILE), text).store
 }
 
-/** Also raises the format, which is the only field that makes an earlier release refuse the store. */
+/** Also raises the format, which is the only field that makes a release without that level refuse the store. */
 export const withLevel = (identity: StoreIdentity, level: number): StoreIdentity => ({
   ...identity,
-  formatVersion: Math.max(
-    identity.formatVersion,
-    level >= 5 ? LEVEL_5_FORMAT : level === 4 ? LEVEL_4_FORMAT : level === 3 ? LEVEL_3_FORMAT : LEVEL_2_FORMAT,
-  ),
+  formatVersion: LATEST_FORMAT,
   level,
 })
-
-/** The identity as it was before any level was enabled. */
-export const withoutLevel = ({ store, cluster, created }: StoreIdentity): StoreIdentity =>
-  withLevelDbLog({ store, cluster, formatVersion: FORMAT_VERSION, created })
 
 export function writeIdentity(directory: string, identity: StoreIdentity): Promise<void> {
   return writeDurably(join(directory, FILE), `${JSON.stringify(identity, null, 2)}\n`)

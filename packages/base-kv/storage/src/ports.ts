@@ -147,10 +147,10 @@ export interface Storage {
    */
   enableLevel(level: number): Promise<void>
   /**
-   * Durably returns to level 1. The store must never have held a replica.
+   * Durably lowers `level` to the one at which every store opens. The store must never have held a replica.
    * @throws KvError StorageFailed
    */
-  resetLevel?(): Promise<void>
+  resetLevel(): Promise<void>
   readonly log: LogStore
   readonly data: DataStore
   /** The replicas found at startup. */

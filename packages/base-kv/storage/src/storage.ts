@@ -10,7 +10,7 @@ import { makeDirectoryDurably } from './durable-file.ts'
 import { EngineStorage, type Disk, type Engines } from './engine-storage.ts'
 import { lockFolder } from './folder-lock.ts'
 import { Quarantine } from './quarantine.ts'
-import { LEVEL_3_FORMAT, newIdentity, readIdentity, writeIdentity } from './identity.ts'
+import { newIdentity, OPENING_LEVEL, readIdentity, REPAIRED_FORMAT, writeIdentity } from './identity.ts'
 import { importJournal } from './journal/import-journal.ts'
 import { type LevelEngine, openLevelDatabase } from './level-engine.ts'
 import { isLevelCorruption } from './level/level-error.ts'
@@ -53,7 +53,7 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
     const scrub = await ScrubRecord.read(directory)
     const files = { directory, isNew: known === undefined }
     const { corruption, hasSkippedTables } = await verifyAtStart(files, options, { scrub, progress })
-    if ((known?.formatVersion ?? 0) < LEVEL_3_FORMAT) await repairKeyOrders(directory, deps)
+    if ((known?.formatVersion ?? 0) < REPAIRED_FORMAT) await repairKeyOrders(directory, deps)
     let isOnRecord = corruption.length > 0
     const disk: Disk = {
       identity: known ?? {
@@ -96,7 +96,8 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
     storage = opened.storage
     await space.start()
     await quarantine.start()
-    if (known === undefined) await writeIdentity(directory, disk.identity)
+    // This writes a new store's identity too. It must follow the repair of the key order, which the new format skips.
+    await storage.enableLevel(OPENING_LEVEL)
     if (isOnRecord) await clearCorruptionRecord(directory)
     maintenance = startMaintenance(opened, { space, scrub, hasSkippedTables }, options, deps)
     return storage

@@ -39,7 +39,11 @@ test.each(['intact', 'torn'] as const)('the %s journal keeps its votes, entries 
   await append(storage, R1, entry(next, 5, 'after the import'))
   await storage.close()
   expect(logFolders(directory)).toEqual(['log', 'log-mirror'])
-  expect(JSON.parse(readFileSync(join(directory, 'identity.json'), 'utf8'))).toMatchObject({ logEngine: 'leveldb' })
+  expect(JSON.parse(readFileSync(join(directory, 'identity.json'), 'utf8'))).toMatchObject({
+    logEngine: 'leveldb',
+    formatVersion: 6,
+    level: 5,
+  })
   expect(await replicasIn(directory)).toMatchObject([{ state: 'ok', lastIndex: next }, { state: 'ok' }])
 })
 

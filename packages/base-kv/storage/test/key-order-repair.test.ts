@@ -1,4 +1,5 @@
 /** Databases in which an earlier release let LevelDB divide the versions of a key between two tables. */
+import { readFile, writeFile } from 'node:fs/promises'
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { describe, expect, test } from '@jest/globals'
@@ -97,11 +98,19 @@ test('a repair follows the writes in the write-ahead log, and never hides one', 
   }
 })
 
-test.each(['data', 'log', 'log-mirror'])('a store repairs database %s when it opens', async (name) => {
-  await using folder = await temporaryFolder()
-  await (await open(folder.path)).close()
-  const directory = join(folder.path, name)
-  await divide(directory, undefined)
-  await (await open(folder.path)).close()
-  expect(await readAcrossCompactions(directory)).toEqual([undefined])
-})
+test.each(['data', 'log', 'log-mirror'])(
+  'a store of format 3 repairs database %s, and records level 5',
+  async (name) => {
+    await using folder = await temporaryFolder()
+    await (await open(folder.path)).close()
+    const path = join(folder.path, 'identity.json')
+    const identity = JSON.parse(await readFile(path, 'utf8'))
+    expect(identity).toMatchObject({ formatVersion: 6, level: 5 })
+    await writeFile(path, JSON.stringify({ ...identity, formatVersion: 3, level: 2 }))
+    const directory = join(folder.path, name)
+    await divide(directory, undefined)
+    await (await open(folder.path)).close()
+    expect(await readAcrossCompactions(directory)).toEqual([undefined])
+    expect(JSON.parse(await readFile(path, 'utf8'))).toEqual(identity)
+  },
+)
