@@ -23,7 +23,7 @@ export interface JudgedRange extends SurveyedRange {
 export function judgeRange(
   range: SurveyedRange,
   survey: ServiceSurvey,
-  { leftStores, servedServices }: Pick<ClusterObservation, 'leftStores' | 'servedServices'>,
+  { leftStores }: Pick<ClusterObservation, 'leftStores'>,
 ): JudgedRange {
   const { descriptor, replicas } = range
   const runs = (store: string): boolean => survey.stores.some(({ id }) => id === store) && !replicas.get(store)?.damage
@@ -39,21 +39,17 @@ export function judgeRange(
   }
 
   if (range.leader !== null) {
-    // Releases up to 0.2.0 report no lag, so their leaders vouch for no voter.
-    const isKeepingUp = (store: string): boolean =>
-      typeof descriptor.applyLagMs === 'number' && !descriptor.lags?.some((lag) => lag.store === store)
+    const isKeepingUp = (store: string): boolean => !descriptor.lags?.some((lag) => lag.store === store)
     const judged = withLateVoters(isKeepingUp)
     if (!isAvailable(judged)) return { ...judged, availability: 'down' }
     const witnesses = term > (descriptor.term ?? 0) ? newest : [descriptor]
     const isBlocked = spareVoters(judged) >= 0 && blockingVoters(judged, survey).length > 0
     return { ...judged, availability: isBlocked || witnesses.some(({ stalled }) => stalled) ? 'stalled' : 'serving' }
   }
-  // Releases up to 0.4.0 do not report their progress.
-  const isKnown = reports.some(({ stalled }) => typeof stalled === 'boolean') || servedServices?.has(survey.name)
   const hasFailed = newest.some(
     ({ stalled, leader }) => stalled || (leader && !runs(leader) && !leftStores?.has(leader)),
   )
-  if (!isKnown || hasFailed || spareVoters(range, runs) < 0) return { ...range, availability: 'down' }
+  if (reports.length === 0 || hasFailed || spareVoters(range, runs) < 0) return { ...range, availability: 'down' }
   return { ...withLateVoters(() => true), availability: 'changing' }
 }
 

@@ -1,7 +1,4 @@
-/**
- * What this package needs from the client library, which satisfies these types. It cannot import that library, whose
- * released entry point exports names of this package.
- */
+/** What this package needs from the client library, which satisfies these types. */
 import type { Boundary, KvError } from '@base-kv/base'
 import type { Route } from '@base-kv/landscape'
 import type { v1 } from '@base-kv/protocol'

@@ -58,7 +58,7 @@ export interface HealthProblem {
   readonly severity: 'critical' | 'warning' | 'info'
   readonly message: string
   readonly hint: string
-  /** Absent in the usual case of the code, and in the reports of releases up to 0.6.0. */
+  /** Absent in the usual case of the code. */
   readonly cause?: ProblemCause
   readonly service?: string
   readonly node?: string
@@ -84,7 +84,7 @@ export interface ServiceHealth {
   readonly unservedSpans: number
   /** Present if it has fewer nodes than it had and than `votersPerRange`, and no operator has accepted that. */
   readonly lacksNodes?: boolean
-  /** The same for machines, if it does not lack nodes. Releases up to 0.7.0 do not report it. */
+  /** The same for machines, if it does not lack nodes. */
   readonly lacksMachines?: boolean
 }
 
@@ -148,7 +148,7 @@ export interface ClusterMember {
   readonly service: string
   readonly node: string
   readonly address: string
-  /** @internal The `node.machine` of its node. Absent if it is unknown. */
+  /** The `node.machine` of its node. Absent if it is unknown. */
   readonly machine?: string | undefined
 }
 
@@ -176,10 +176,6 @@ export interface ClusterObservation {
   readonly epochs?: ReadonlyMap<string, string>
   /** The stores whose nodes announced their shutdown. They hand over their ranges first, but the reports of that can come later. */
   readonly leftStores?: ReadonlySet<string>
-  /** The services in which a node sees no outage. It decides for ranges whose voters, up to release 0.4.0, report no progress. */
-  readonly servedServices?: ReadonlySet<string>
-  /** @deprecated Not needed: the leader's report shows whether a voter keeps up. */
-  readonly completeRanges?: ReadonlyMap<string, ReadonlySet<string>>
   /** The nodes that have just started, to which the others may still be connecting. Reachable ones need not be listed. */
   readonly startingNodes?: ReadonlySet<string>
   /** Problems that descriptors do not show. */

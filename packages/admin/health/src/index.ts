@@ -19,7 +19,7 @@ export {
 } from './health-types.ts'
 export { healthProblem, NODE_DOWN_HINT, shortageHint } from './hints.ts'
 export { drainObstacles, missingReplicas, servicesOf } from './node-checks.ts'
-export { observeCluster, servedServices } from './observe.ts'
+export { observeCluster } from './observe.ts'
 export type { KeysRecreation, RangeRecovery, RecoveryReport, RecoveryRequest } from './recovery/recover-cluster.ts'
 export { isOutage, recoverCluster, type RecoveryDeps } from './recovery/recover-cluster.ts'
 export {

@@ -62,17 +62,3 @@ function epochsOf({ services, problems }: ClusterHealth): Map<string, string> {
   )
   return new Map(services.flatMap(({ name, epoch }) => (epoch && !forming.has(name) ? [[name, epoch]] : [])))
 }
-
-/**
- * The services in which a node's current report shows no outage. A node that still counts on a peer which has not answered
- * may have missed its failure, so its report does not vouch for that peer's services.
- */
-export function servedServices({ stores }: ClusterObservation, { services, nodes }: ClusterHealth): Set<string> {
-  const answered = new Set(stores.map(({ node }) => node))
-  const silent = nodes.flatMap((node) => (node.state === 'up' && !answered.has(node.name) ? node.stores : []))
-  const served = services.filter(
-    ({ name, unavailableRanges, unservedSpans }) =>
-      unavailableRanges + unservedSpans === 0 && !silent.some(({ service }) => service === name),
-  )
-  return new Set(served.map(({ name }) => name))
-}

@@ -68,7 +68,7 @@ describe('health', () => {
   })
 
   test.each(['abc', 'abC', 'abd'])('an election among a quorum of %s does not suggest a recovery', (voters) => {
-    const [problem] = assessHealth(cluster('abc', { voters, on: { a: { role: 'Candidate' } } })).problems
+    const [problem] = assessHealth(cluster('abc', { voters, on: { a: { role: 'Candidate', stalled: true } } })).problems
     expect(problem).toMatchObject({ code: 'RangeUnavailable', hint: expect.stringContaining('an election') })
   })
 

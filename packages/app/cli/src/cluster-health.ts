@@ -11,7 +11,6 @@ import {
   type HealthProblem,
   isOutage,
   observeCluster,
-  servedServices,
   type StoreRef,
 } from '@base-kv/health'
 import { callAdmin } from './call-admin.ts'
@@ -74,8 +73,7 @@ export async function clusterHealth(flags: ClientFlags): Promise<HealthReport> {
     : []
   if (context && hiddenNodes.length > 0) return { health: context, view, mqtt, hiddenNodes }
   const reported = [...(observation.reported ?? []), ...ofNewNodes, ...brokerProblems(mqtt?.brokers ?? [])]
-  const served = context && { servedServices: servedServices(observation, context) }
-  return { health: assessHealth({ ...observation, ...served, reported }), view, mqtt, hiddenNodes }
+  return { health: assessHealth({ ...observation, reported }), view, mqtt, hiddenNodes }
 }
 
 /** A node that restarts during an outage has met no peer, but its report remembers the members. */

@@ -1,6 +1,6 @@
 /** Collects why a balancer leaves ranges alone, and derives its summary and its next wake-up from that. */
 import type { RangeId, StoreId } from '@base-kv/base'
-import type { RangeDescriptor } from '@base-kv/landscape'
+import { levelOf, type RangeDescriptor, SERVING_LEVEL } from '@base-kv/landscape'
 import { countText, type Finding, type Move, type Outcome, rangeUsage, type View } from '@base-kv/runtime/internal'
 
 const SEVERITY = { ok: 0, waiting: 1, blocked: 2 }
@@ -71,6 +71,14 @@ export class Findings {
       rule: 'state',
       reason: `${changeText(range)} must finish first`,
     }
+  }
+
+  /** Like `changing`, for splits and merges. They also wait for the range's feature level, which cannot be raised during them. */
+  unsettled(range: RangeDescriptor): Finding | null {
+    const measured = levelOf(range)
+    if (measured >= SERVING_LEVEL) return this.changing(range)
+    const reason = `the range must first reach feature level ${SERVING_LEVEL}`
+    return { status: 'waiting', rule: 'level', measured, limit: SERVING_LEVEL, reason }
   }
 
   /** The obstacle to splits and merges, which involve every member. */

@@ -51,7 +51,7 @@ function cluster({
     }
     const hints = [modelReads(reads, 'm'), modelLoad(writes, 'm', { ioDensity })].filter(({ load }) => load.rate)
     const statistics = loadStatistics(constantHistory(reads, writes))
-    Object.assign(range, { level: 2, size: mib * MIB, hints: [...hints, byCost], statistics })
+    Object.assign(range, { size: mib * MIB, hints: [...hints, byCost], statistics })
   }
   for (const [at, usage] of cpu.entries()) model.stores.get(at + 1)!.cpu = usage
   for (const [at, rate] of calls.entries()) model.stores.get(at + 1)!.callLoad = CALL_LOAD.grpc * rate
@@ -99,12 +99,6 @@ describe('a split', () => {
     const reasonOf = (setup: Setup): string => first(balancer('range-split'), cluster(setup)).reason
     expect(reasonOf({ reads: 6_000, calls: thirds })).toContain('67% of its work for requests on receiving plain gRPC')
     expect(reasonOf({ reads: 47_000, checks: 3_560 })).toContain('more requests in flight')
-  })
-
-  test('is made as release 0.7.0 makes it while a node runs that release', () => {
-    const model = cluster({ reads: 6_000, calls: thirds, checks: 3_000 })
-    model.stores.get(3)!.placementVersion = 6
-    expect(first(balancer('range-split'), model)).toMatchObject(THIRD)
   })
 
   test('by a rule that is set ignores the calls', () => {
@@ -227,15 +221,12 @@ describe('a merge of ranges with load', () => {
     expect(splits).toBeGreaterThan(10)
   })
 
-  test('is not made if the range would be large, a rule is set, or an older node would split it again', () => {
+  test('is not made if the range would be large, or a rule is set', () => {
     const hasLoad = { status: 'ok', rule: 'maxLoadToMerge' }
     const large = cluster({ ...busy, mib: 8_500 })
     for (const store of large.stores.values()) store.diskBytes = 1e12
     expect(afterTwoMinutes(large)).toMatchObject({ status: 'ok', limit: 16_384 * MIB })
     expect(afterTwoMinutes(cluster(busy), { hasDefaultSplits: false })).toMatchObject(hasLoad)
     expect(afterTwoMinutes(cluster(busy), {}, { coldForMs: 1_000 })).toMatchObject(hasLoad)
-    const mixed = cluster(busy)
-    mixed.stores.get(3)!.isOld = true
-    expect(afterTwoMinutes(mixed)).toMatchObject(hasLoad)
   })
 })

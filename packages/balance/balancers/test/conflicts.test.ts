@@ -244,13 +244,22 @@ describe('a suppression', () => {
   })
 })
 
-test('the reports of older and later releases are used as far as they are understood', () => {
+test('a reported move of an unknown kind is ignored, and the rest of the report is used', () => {
   const controller = homeFight(cluster(3)).nodes.controller(1)
   controller.landscape(cluster(3).landscape())
-  const older = { startedMs: 0, stores: [], timestamps: [], failures: [], failedNewcomers: [] }
+  const empty = {
+    startedMs: 0,
+    stores: [],
+    timestamps: [],
+    failures: [],
+    failedNewcomers: [],
+    run: 1,
+    moves: [],
+    waivers: [],
+  }
   const move = { balancer: 'home', range: '1_1', atMs: 0, aspect: 'leader', changes: ['+a'] }
-  const later = { ...older, moves: [move, { ...move, aspect: 'unknown' }] }
-  controller.history(new Map([older, later].map((report, i) => [modelStore(i + 2), JSON.stringify([0, report])])))
+  const later = { ...empty, moves: [move, { ...move, aspect: 'unknown' }] }
+  controller.history(new Map([empty, later].map((report, i) => [modelStore(i + 2), JSON.stringify([0, report])])))
   const { reports, moves } = controller.snapshot().situation
   expect(reports?.size).toBe(3)
   expect(moves).toMatchObject([{ aspect: 'leader' }])

@@ -12,7 +12,7 @@ const firstThree = (i: number) => [0, 1, 2].map((n) => 1 + ((i + n) % 3))
 function start(stores: number, ranges: number, options: Partial<BenchOptions> = {}, votersOf = firstThree) {
   const model = new ModelCluster(stores)
   model.addRanges(ranges, votersOf)
-  for (const range of model.ranges) Object.assign(range, { size: GIB, level: 2 })
+  for (const range of model.ranges) Object.assign(range, { size: GIB })
   for (const store of model.stores.values()) Object.assign(store, DISK)
   const bench = new ModelBench(model, { builtIn: REPLICAS, ...options })
   const copiesTo = (n: number) => model.ranges.filter(({ copying }) => copying?.includes(n))
@@ -33,15 +33,11 @@ describe('the admission of copies', () => {
     expect(rulesInWhy()).toContain('copySlots')
   })
 
-  test.each([
-    [4, 1],
-    [5, 3],
-  ])('at level %i, one leader moves %i of its ranges to three new stores at once', (level, moves) => {
-    const { model, bench, nodes, copiesTo } = start(6, 12, SLOW, () => [1, 2, 3])
-    for (const range of model.ranges) range.level = level
+  test('one leader moves three of its ranges to three new stores at once', () => {
+    const { bench, nodes, copiesTo } = start(6, 12, SLOW, () => [1, 2, 3])
     for (const n of [1, 2, 3]) nodes.says(n)
     bench.pass(MINUTE_MS)
-    expect(copiesTo(4)).toHaveLength(moves)
+    expect(copiesTo(4)).toHaveLength(3)
   })
 
   test('a repair does not wait for the copies for balance', () => {
@@ -151,7 +147,7 @@ describe.each([{ leaving: 'forGood' }, { free: 0.04 }])('a diverged range keeps 
   ])('and %s', (_name, voters, learnersPerRange) => {
     const model = new ModelCluster(6)
     model.addRanges(1, () => voters)
-    const range = Object.assign(model.ranges[0]!, { size: GIB, level: 2, differ: true })
+    const range = Object.assign(model.ranges[0]!, { size: GIB, differ: true })
     for (const [n, store] of model.stores) Object.assign(store, DISK, n === 2 && trouble)
     model.stores.get(3)!.stalledMs = 400_000
     new ModelBench(model, { builtIn: { 'replica-count': { learnersPerRange } } }).pass(15 * MINUTE_MS)
@@ -168,7 +164,7 @@ test.each([
 ])('a diverged range with too many %s', (_name, voters, learners) => {
   const model = new ModelCluster(5)
   model.addRanges(1, () => voters)
-  const range = Object.assign(model.ranges[0]!, { learners, level: 2, differ: true })
+  const range = Object.assign(model.ranges[0]!, { learners, differ: true })
   const bench = new ModelBench(model, { builtIn: REPLICAS })
   bench.nodes.kill(5)
   bench.pass(15 * MINUTE_MS)
@@ -178,7 +174,7 @@ test.each([
 test.each([[[4]], [[4, 5]]])('a diverged range keeps its surplus learners %j during a short outage', (learners) => {
   const model = new ModelCluster(5)
   model.addRanges(1, firstThree)
-  const range = Object.assign(model.ranges[0]!, { learners: [...learners], level: 2, differ: true })
+  const range = Object.assign(model.ranges[0]!, { learners: [...learners], differ: true })
   const bench = new ModelBench(model, { builtIn: REPLICAS })
   bench.pass(MINUTE_MS)
   bench.nodes.kill(4)
@@ -246,7 +242,7 @@ describe('a node that restarts', () => {
 test('other ranges move to a new store in place of diverged ones', () => {
   const model = new ModelCluster(4)
   model.addRanges(8, firstThree)
-  for (const [i, range] of model.ranges.entries()) Object.assign(range, { size: GIB, level: 2, differ: i < 2 })
+  for (const [i, range] of model.ranges.entries()) Object.assign(range, { size: GIB, differ: i < 2 })
   for (const store of model.stores.values()) Object.assign(store, DISK)
   new ModelBench(model, { builtIn: REPLICAS }).pass(15 * MINUTE_MS)
   expect(voterCounts(model)).toEqual([6, 6, 6, 6])

@@ -160,7 +160,7 @@ describe('copysets', () => {
     expect(lateMoves).toBeLessThanOrEqual(5)
   })
 
-  test('a move is completed that a leader of release 0.3.0 left with four voters', () => {
+  test('a range with four voters keeps those that form a set', () => {
     const model = cluster(6, 7, '123', '456', '456')
     Object.assign(model.range(1), { voters: [4, 5, 6, 1], leader: 4 })
     model.carryOut(evaluate(model).moves[0]!.command)
@@ -199,13 +199,10 @@ describe('copysets', () => {
     expect(model.ranges.filter(({ voters }) => voters.every((n) => n > 6)).length).toBeGreaterThanOrEqual(7)
   })
 
-  test('the plan is that of earlier releases if copysets are off or one node is old', () => {
+  test('the rule turns copysets off', () => {
     const model = cluster(6, 24, '123')
     const off = new BalancerHarness(replicaCount, { ...defaults, copysets: 0 }).look(model).moves
     expect(evaluate(model).moves).not.toEqual(off)
-    model.stores.get(2)!.isOld = true
-    for (const n of [1, 3]) model.stores.get(n)!.machine = 'm1'
-    expect(new BalancerHarness(replicaCount, { ...defaults, copysets: 2 }).look(model).moves).toEqual(off)
   })
 })
 

@@ -17,7 +17,7 @@ const byCost = (key: string, load: Partial<SplitLoad> = {}): SplitHint => ({
 function cluster(ranges: number, hints: SplitHint[], others: SplitHint[] = []) {
   const model = new ModelCluster(3)
   model.addRanges(ranges, (i) => [0, 1, 2].map((n) => ((i + n) % 3) + 1))
-  for (const range of model.ranges) Object.assign(range, { level: 2, hints: range.id === 1 ? hints : others })
+  for (const range of model.ranges) Object.assign(range, { hints: range.id === 1 ? hints : others })
   return model
 }
 

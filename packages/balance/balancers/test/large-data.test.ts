@@ -26,7 +26,7 @@ function start(ranges = 1, rules: Record<string, number> = {}, view: Partial<Vie
   const balance = (afterMs = 11 * 60_000): void => {
     model.nowMs += afterMs
     for (const evaluator of evaluators) {
-      for (const range of model.ranges) Object.assign(range, { level: 3, middleKey: middleOf(range) })
+      for (const range of model.ranges) Object.assign(range, { middleKey: middleOf(range) })
       for (const { command } of evaluator.look(model).moves) {
         const range = model.addressed(command)!
         const next = (): ModelRange => model.ranges[model.ranges.indexOf(range) + 1]!
@@ -66,13 +66,9 @@ test.each(['everywhere', 'at the end'])('three nodes that grow %s to 500 GB neve
   expect(counts).toEqual(settled)
 })
 
-test('the many ranges of an earlier release are merged, once no node runs that release', () => {
+test('many small ranges are merged into a few', () => {
   const { model, balance } = start(200)
   for (const range of model.ranges) range.size = 200 * MIB
-  model.stores.get(3)!.isOld = true
-  for (let i = 0; i < 3; i++) balance()
-  expect(model.ranges).toHaveLength(200)
-  model.stores.get(3)!.isOld = false
   for (let i = 0; i < 10; i++) balance()
   expect(model.ranges).toHaveLength(7)
 })
@@ -157,13 +153,9 @@ test('the ranges that were split for a fourth node do not merge while it is down
   expect(counts).toEqual({ split: 0, merge: 0 })
 })
 
-test('three nodes merge the 5 GB that release 0.7.0 has split, once no node runs that release', () => {
+test('three nodes merge 5 GB into one range', () => {
   const { model, balance } = start(4)
   for (const range of model.ranges) range.size = 1.25 * GB
-  model.stores.get(3)!.placementVersion = 6
-  for (let i = 0; i < 3; i++) balance()
-  expect(model.ranges).toHaveLength(4)
-  delete model.stores.get(3)!.placementVersion
   for (let i = 0; i < 5; i++) balance()
   expect(model.ranges).toHaveLength(1)
 })

@@ -20,7 +20,6 @@ const MIB = 1_048_576
 function cluster(stores: number, ranges: number) {
   const model = new ModelCluster(stores)
   model.addRanges(ranges, (i) => [0, 1, 2].map((n) => 3 * Math.floor((i * stores) / 3 / ranges) + ((i + n) % 3) + 1))
-  for (const range of model.ranges) range.level = 2
   return model
 }
 
@@ -199,7 +198,7 @@ describe('merges', () => {
     const merges = (stores: number, set = {}) => {
       const model = new ModelCluster(stores)
       model.addRanges(2, () => [1, 2, 3])
-      for (const range of model.ranges) Object.assign(range, { level: 2, size: 1_048_576 })
+      for (const range of model.ranges) Object.assign(range, { size: 1_048_576 })
       load(model.range(1), 0, [0, 0, 0, 0, 200])
       return secondsUntilMove(balancer('range-merge', set), model, 700) !== null
     }

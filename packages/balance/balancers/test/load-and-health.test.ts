@@ -22,7 +22,6 @@ const id = (n: number) => `1_${n}` as RangeId
 function cluster(stores: number, ranges: number) {
   const model = new ModelCluster(stores)
   model.addRanges(ranges, (i) => [0, 1, 2].map((n) => ((i + n) % 3) + 1))
-  for (const range of model.ranges) range.level = 2
   return model
 }
 
@@ -107,7 +106,7 @@ describe('splits', () => {
     })
   })
 
-  test('an idle range splits by size despite CPU and the default cap, but not past a set cap or before the upgrade', () => {
+  test('an idle range splits by size despite CPU and the default cap, but not past a set cap or below the serving level', () => {
     const model = cluster(3, 20)
     Object.assign(model.range(1), { size: 3_000 * MB, middleKey: '0' })
     for (const store of model.stores.values()) store.cpu = 1
@@ -116,13 +115,13 @@ describe('splits', () => {
       rule: 'maxRangesPerStore',
       measured: 20,
     })
-    model.range(1).level = 1
-    expect(first(balancer('range-split'), model)).toMatchObject({ status: 'blocked' })
-    expect(first(balancer('range-split', { maxSizePerRange: MB }), model)).toMatchObject(isSplit)
+    model.range(1).level = 4
+    for (const rules of [{}, { maxSizePerRange: MB }])
+      expect(first(balancer('range-split', rules), model)).toMatchObject({ status: 'waiting', rule: 'level' })
   })
 })
 
-test('cold ranges merge by default, but not across a pin, into a range that would split, or before the upgrade', () => {
+test('cold ranges merge by default, but not across a pin, into a range that would split, or below the serving level', () => {
   const model = cluster(3, 2)
   Object.assign(model.range(1), { size: 3 * MB, hints: [modelLoad(2)] })
   const merge = (view: Partial<View>) => first(balancer('range-merge', { coldForMs: 0 }, view), model)
@@ -133,8 +132,10 @@ test('cold ranges merge by default, but not across a pin, into a range that woul
     waitMs: 500,
   })
   expect(merge({ splitSizeBytes: 2 * MB })).toMatchObject({ status: 'ok', limit: MB })
-  for (const range of model.ranges) range.level = 1
-  expect(merge({})).toMatchObject({ status: 'blocked', rule: 'level' })
+  for (const range of model.ranges.toReversed()) {
+    range.level = 4
+    expect(merge({})).toMatchObject({ status: 'waiting', rule: 'level' })
+  }
 })
 
 describe('leaders', () => {

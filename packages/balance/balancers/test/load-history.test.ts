@@ -160,7 +160,7 @@ test('a merged range has the sum', () => {
   expect(means(model.range(1))?.[2]).toBe(632)
 })
 
-test('without a history, as from an older release, the current load counts on every scale', () => {
+test('without a history, the current load counts on every scale', () => {
   const model = new ModelCluster(3)
   model.addRanges(1, () => [1, 2, 3])
   model.range(1).hints = [reads(300)]

@@ -71,20 +71,6 @@ describe('leaders', () => {
     expect([model.range(1).leader, model.range(2).leader].sort((a, b) => a - b)).toEqual([1, 2])
     expect(findings.map(({ status }) => status)).toEqual(['ok', 'ok', 'ok', 'ok'])
   })
-
-  test('stay spread over all nodes while one runs an earlier release, which would spread them again', () => {
-    const model = cluster(['east', 'west', 'far'], 3)
-    model.stores.get(3)!.isOld = true
-    const harness = preferring(['east'])
-    expect(findingsOf(model, harness)[0]).toMatchObject({
-      status: 'blocked',
-      reason: expect.stringContaining('not in effect until every node runs release 0.6.0'),
-    })
-    expect(leaderCounts(model)).toEqual([1, 1, 1])
-    model.stores.get(3)!.isOld = false
-    harness.settle(model)
-    expect(leaderCounts(model)).toEqual([3, 0, 0])
-  })
 })
 
 test.each([

@@ -6,7 +6,7 @@ import { rangeMerge, rangeMergeRules } from '../src/index.ts'
 
 const load: SplitHint = {
   type: 'kv_io_mutation',
-  load: { ioDensity: 1, ioLatencyNanos: 1, avgLatencyNanos: 1, reads: 0, writes: 1, bytes: 1, keys: 1 },
+  load: { ioDensity: 1, ioLatencyNanos: 1, avgLatencyNanos: 1, reads: 0, writes: 1, bytes: 1, keys: 1, rate: 11 },
   splitKey: null,
 }
 

@@ -307,17 +307,12 @@ describe('replica count balancer: evenness', () => {
     expect(evaluator.look(model).moves.map(({ command }) => command.range)).toEqual(['1_21', '1_22'])
   })
 
-  test('rebalancing waits while a leader of release 0.3.0, which publishes no target, adds a learner', () => {
+  test('a range below the serving level gets its missing voter', () => {
     const model = new ModelCluster(3)
-    model.addRanges(30, () => [1, 2, 3])
-    model.stores.get(1)!.isOld = true
-    const evaluator = newEvaluator()
-    evaluator.settle(model)
-    join(model, evaluator, 4)
-    Object.assign(model.range(1), { learners: [4], ver: 1, shownVer: 0 })
-    expect(evaluator.look(model).moves).toEqual([])
-    Object.assign(model.range(1), { voters: [2, 3, 4], learners: [], shownVer: null })
-    expect(evaluator.look(model).moves).not.toEqual([])
+    model.addRanges(1, () => [1, 2])
+    model.range(1).level = 1
+    newEvaluator().settle(model)
+    expect(model.range(1).voters).toEqual([1, 2, 3])
   })
 
   test('a range that gets no third voter does not keep the others from being spread', () => {

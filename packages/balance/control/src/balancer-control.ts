@@ -65,7 +65,7 @@ export interface NamedBalancer {
   readonly shortName: string
   readonly aliases: readonly string[]
   readonly rules: readonly RuleSpec[]
-  /** @internal Absent if no rule takes a list. */
+  /** Absent if no rule takes a list. */
   readonly listRules?: readonly ListRuleSpec[]
   /** Whether it runs when neither the configuration nor an override mentions it. */
   readonly isEnabledByDefault: boolean

@@ -29,7 +29,6 @@ import { project, WHAT_IF_MAX_MS } from './what-if.ts'
 const PROJECTIONS_MAX = 4
 const NODE_NAMES_MAX = 4_096
 
-/** Older nodes read this as the state of an unknown service, and ignore it. */
 const historyPrefix = (service: string): string => `history/${service}/`
 
 export interface BalancedStore {

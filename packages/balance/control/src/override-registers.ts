@@ -1,7 +1,7 @@
 /**
  * Operators' overrides as gossiped registers: `b/SERVICE/d/CLASS` holds whether a balancer is disabled, and
  * `b/SERVICE/r/RULE/CLASS` holds one rule, so concurrent changes to different rules do not conflict. An empty value
- * removes an override. Releases up to 0.5.0 pass on a value that is a list, but ignore it.
+ * removes an override.
  */
 import {
   ambiguitiesOf,

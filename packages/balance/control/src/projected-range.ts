@@ -147,6 +147,6 @@ function summedHint(a: SplitHint, b: SplitHint): SplitHint {
   return { ...busier, load: { ...busier.load, ...amounts, ioDensity, keys } }
 }
 
-/** Only those that the load has, because older nodes omit some. */
+/** Only those that the load has, because some are optional. */
 const amountsOf = (load: SplitLoad, valueOf: (name: (typeof AMOUNTS)[number]) => number): Partial<SplitLoad> =>
   Object.fromEntries(AMOUNTS.filter((name) => load[name] !== undefined).map((name) => [name, valueOf(name)]))

@@ -4,7 +4,6 @@ import {
   type Landscape,
   LATEST_LEVEL,
   MACHINE_ATTRIBUTE,
-  PLACEMENT_VERSION,
   type StoreDescriptor,
   type StoreStatistics,
 } from '@base-kv/landscape'
@@ -133,6 +132,5 @@ function statisticsLike(stores: readonly StoreDescriptor[]): StoreStatistics {
     ...(freePercentMin !== undefined && { 'disk.freePercentMin': freePercentMin }),
     'disk.stalledMs': 0,
     'disk.syncMs': 0,
-    'placement.version': PLACEMENT_VERSION,
   }
 }

@@ -146,7 +146,7 @@ describe('what-if', () => {
   function oneRange(changes: object) {
     const model = new ModelCluster(3)
     model.addRanges(1, () => [1, 2, 3])
-    Object.assign(model.range(1), { size: 80e6, middleKey: 'm', level: 2 }, changes)
+    Object.assign(model.range(1), { size: 80e6, middleKey: 'm' }, changes)
     return model
   }
 
@@ -218,7 +218,7 @@ describe('what-if', () => {
 
   test('merges that wait for ranges to stay cold are included', async () => {
     const model = cluster()
-    for (const range of model.ranges) Object.assign(range, { size: 1e6, level: 2 })
+    for (const range of model.ranges) Object.assign(range, { size: 1e6 })
     expect((await whatIf({}, new Map(), model)).after.ranges.map(({ bytes }) => bytes)).toEqual([12e6])
   })
 

@@ -11,15 +11,9 @@ export interface BalancerStatus {
   readonly loadRules: Rules
   /** The other rules. Absent if there are none. */
   readonly inactiveRules?: Readonly<Record<string, InactiveRule>>
-  /**
-   * The rules that are not set, and that would act differently if they were set to the same value. Absent if there are none.
-   * @internal
-   */
+  /** The rules that are not set, and that would act differently if they were set to the same value. Absent if there are none. */
   readonly automaticRules?: readonly string[]
-  /**
-   * The rules with lists that are not empty. Absent if there are none.
-   * @internal
-   */
+  /** The rules with lists that are not empty. Absent if there are none. */
   readonly listRules?: ListRules
   /** Why a custom balancer is suspended. */
   readonly suspended?: string

@@ -35,15 +35,9 @@ export interface View {
   readonly hasDefaultSplits?: boolean | undefined
   /** The kinds of move that no enabled balancer makes. Absent: both are made. */
   readonly disabledMoves?: { readonly transfers: boolean; readonly copies: boolean } | undefined
-  /**
-   * The rule `preferredZones` of `range-leader`. Absent if it is not set, or that balancer is disabled.
-   * @internal
-   */
+  /** The rule `preferredZones` of `range-leader`. Absent if it is not set, or that balancer is disabled. */
   readonly preferredZones?: readonly string[] | undefined
-  /**
-   * The voters and learners that `replica-count` gives a range; Infinity if that is one on every store. Absent if it is disabled.
-   * @internal
-   */
+  /** The voters and learners that `replica-count` gives a range; Infinity if that is one on every store. Absent if it is disabled. */
   readonly replicasPerRange?: number | undefined
   /** The store that evaluates the balancer. The moves must not depend on it. */
   readonly local: StoreId

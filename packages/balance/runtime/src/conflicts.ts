@@ -239,7 +239,6 @@ export class Conflicts {
     return this.#configs.get(range)
   }
 
-  /** @internal */
   fitness(): StoreFitness {
     const factories = this.#instances.map(({ factory }) => factory)
     return (this.#storeFitness ??= new StoreFitness(factories, this.#situation))

@@ -7,7 +7,7 @@
  * receiver's slots without asking it.
  */
 import { formatSize, limits, type StoreId } from '@base-kv/base'
-import { featureLevels, levelOf, storeOf } from '@base-kv/landscape'
+import { storeOf } from '@base-kv/landscape'
 import { type Arrivals, observeArrivals, SPACE_REPORTED_MS } from './arrivals.ts'
 import type { Finding, Move, View } from './balancer.ts'
 import { copiesInFlight, type Copy, copyOf, isStuck, largestRangeBytes } from './copies.ts'
@@ -142,14 +142,12 @@ class Capacity {
 }
 
 function* slotsOf({
-  range,
   sender,
   receivers,
   bytes,
 }: Copy): Generator<{ store: StoreId; direction: Direction; slots: number }> {
   const slots = Math.min(1, bytes / limits.copySlotBytes)
   for (const store of receivers) yield { store, direction: 'receives', slots }
-  // Where snapshots are delegated, the voters send only the first copy. The leader's slots stand for those of its followers.
-  const sent = levelOf(range) >= featureLevels.delegatedSnapshots ? 1 : receivers.length
-  if (sender !== null) yield { store: sender, direction: 'sends', slots: slots * sent }
+  // The voters send only the first copy. The leader's slots stand for those of its followers.
+  if (sender !== null) yield { store: sender, direction: 'sends', slots }
 }

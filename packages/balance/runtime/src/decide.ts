@@ -25,7 +25,7 @@ export interface BalancerInstance extends Pick<View, 'rules' | 'defaultedRules' 
   /** A disabled built-in balancer is still evaluated, to keep its state current. A disabled custom one never is. */
   readonly isDisabled: boolean
   readonly state: unknown
-  /** @internal Absent if no rule takes a list. */
+  /** Absent if no rule takes a list. */
   readonly listRules?: ListRules
 }
 
@@ -68,9 +68,9 @@ export interface Situation extends Pick<
   | 'waivedUntilMs'
 > {
   readonly guards: GuardedRanges
-  /** @internal Absent if it is not set, or `range-leader` is disabled. */
+  /** Absent if it is not set, or `range-leader` is disabled. */
   readonly preferredZones?: View['preferredZones']
-  /** @internal Absent if `replica-count` is disabled. */
+  /** Absent if `replica-count` is disabled. */
   readonly replicasPerRange?: View['replicasPerRange']
   /** The history of each live store's controller. */
   readonly reports?: ReadonlyMap<StoreId, HistoryReport>
@@ -80,10 +80,7 @@ export interface Situation extends Pick<
   readonly moves?: readonly MoveRecord[]
   /** For ranges that this store has just begun to lead, the time until their previous leader's moves are known. */
   readonly newlyLed?: ReadonlyMap<RangeId, number>
-  /**
-   * From the previous evaluation. Absent in the first.
-   * @internal
-   */
+  /** From the previous evaluation. Absent in the first. */
   readonly copies?: CopyState | undefined
   /** How many commands may be issued. */
   readonly places: number
@@ -98,8 +95,8 @@ export interface Evaluation {
   readonly decisions: readonly Decision[]
   /** By class name. */
   readonly timestamps: ReadonlyMap<string, Timestamps>
-  /** @internal For the next evaluation. Absent in one that a released program has built. */
-  readonly copies?: CopyState
+  /** For the next evaluation. */
+  readonly copies: CopyState
   /** When to evaluate again if nothing changes; null: never. */
   readonly waitMs: number | null
 }

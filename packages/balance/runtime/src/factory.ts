@@ -28,10 +28,7 @@ export interface BalancerFactory {
   readonly step: BalancingStep
   /** The rules that it accepts. */
   readonly specs: readonly RuleSpec[]
-  /**
-   * The rules that it accepts besides, whose values are lists. Absent if there are none.
-   * @internal
-   */
+  /** The rules that it accepts besides, whose values are lists. Absent if there are none. */
   readonly listSpecs?: readonly ListRuleSpec[]
   /** Always on: it cannot be named, disabled or overridden. */
   readonly isBuiltin: boolean

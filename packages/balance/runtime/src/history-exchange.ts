@@ -1,6 +1,6 @@
 /** Sends this controller's history report when it changes, and keeps the reports of the other controllers. */
 import type { Clock, StoreId } from '@base-kv/base'
-import { type Landscape, MACHINE_ATTRIBUTE, supportsHeadroom } from '@base-kv/landscape'
+import { type Landscape, MACHINE_ATTRIBUTE } from '@base-kv/landscape'
 import { decodeReport, encodeReport, type HistoryReport, withSendTime } from './shared-history.ts'
 
 /** Limits the gossip traffic of a report that keeps changing. */
@@ -56,11 +56,11 @@ export class HistoryExchange {
 
   /**
    * Whether the local store publishes its observations of the other stores. Only the few that have run longest do, on
-   * different machines if possible. Releases up to 0.3.0 take a report without observations to mean that nothing happened.
+   * different machines if possible.
    * @param run when the local controller started, by the wall clock
    */
   isWitness({ stores }: Landscape, local: StoreId, run: number): boolean {
-    if (stores.length <= WITNESSES || !supportsHeadroom(stores)) return true
+    if (stores.length <= WITNESSES) return true
     const runOf = (id: StoreId): number =>
       id === local ? run : (this.#received.get(id)?.report?.run ?? Number.MAX_VALUE)
     const perMachine = new Map<string, number>()

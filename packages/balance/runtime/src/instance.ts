@@ -14,7 +14,7 @@ export interface Configured {
   readonly isDefaulted?: boolean
   /** Valid; need not name every rule. */
   readonly rules: Rules
-  /** @internal Absent if the configuration sets no rule that takes a list. */
+  /** Absent if the configuration sets no rule that takes a list. */
   readonly listRules?: ListRules
 }
 

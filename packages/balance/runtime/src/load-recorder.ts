@@ -55,7 +55,7 @@ interface Known {
   ratesUntilMs: number
   /** When it was last in the landscape. */
   atMs: number
-  /** False for the current load of a range that an older release leads. */
+  /** False if no history has been published yet, so that the current load stands in for it. */
   readonly isRecorded: boolean
 }
 

@@ -38,7 +38,7 @@ export interface RangeWork {
   /** In the last window, without smoothing. */
   latestReads: number
   latestWrites: number
-  /** If none is recorded, as in older releases, the current load stands in for every time scale. */
+  /** Until one is recorded, the current load stands in for every time scale. */
   history: LoadHistory
   isRecorded: boolean
 }
@@ -58,9 +58,8 @@ export function rangeUsage(landscape: Landscape): ReadonlyMap<RangeId, Readonly<
   return usage
 }
 
-/** Keys per second. */
-export const rateOf = ({ rate, reads, writes }: SplitLoad): number =>
-  rate ?? ((reads + writes) * 1_000) / HINT_WINDOW_MS
+/** Keys per second. A hint that only asks for a split has no rate. */
+export const rateOf = ({ rate = 0 }: SplitLoad): number => rate
 
 /** The units of load per key access. */
 const checkedCost = (costPerKey = 1): number => (Number.isFinite(costPerKey) && costPerKey > 0 ? costPerKey : 1)

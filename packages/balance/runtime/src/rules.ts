@@ -12,10 +12,7 @@ export interface RuleSpec {
   readonly initial: RuleValue
   /** Shown instead of `initial` when the default depends on the machine. */
   readonly initialText?: string
-  /**
-   * What the balancer does while the rule is not set. Absent if that equals setting it to `initial`.
-   * @internal
-   */
+  /** What the balancer does while the rule is not set. Absent if that equals setting it to `initial`. */
   readonly automatic?: string
   readonly allows: (value: number) => boolean
   /** The valid values, such as "a number from 0 to 1". */
@@ -24,7 +21,7 @@ export interface RuleSpec {
   readonly about: string
 }
 
-/** Kept apart from `Rules`, whose values are numbers for plugins, HTTP clients and the nodes of earlier releases. */
+/** Kept apart from `Rules`, whose values are numbers for plugins and HTTP clients. */
 export type ListRules = Readonly<Record<string, readonly string[]>>
 
 /** A rule whose value is an ordered list of names. Its default is the empty list. */

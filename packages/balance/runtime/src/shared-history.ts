@@ -30,11 +30,11 @@ export interface HistoryReport {
   readonly timestamps: ReadonlyMap<string, Timestamps>
   readonly failures: readonly Failure[]
   readonly failedNewcomers: ReadonlyMap<RangeId, readonly StoreId[]>
-  /** Changes when the sender restarts. Like the fields below, absent from the reports of older nodes. */
-  readonly run?: number | undefined
-  readonly moves?: readonly MoveRecord[]
+  /** Changes when the sender restarts. */
+  readonly run: number
+  readonly moves: readonly MoveRecord[]
   /** See waivers.ts. */
-  readonly waivers?: Timestamps
+  readonly waivers: Timestamps
 }
 
 interface Encoded {
@@ -44,9 +44,9 @@ interface Encoded {
   readonly timestamps: [string, [string, number][]][]
   readonly failures: Failure[]
   readonly failedNewcomers: [RangeId, readonly StoreId[]][]
-  readonly run?: number | undefined
-  readonly moves?: readonly MoveRecord[]
-  readonly waivers?: [string, number][]
+  readonly run: number
+  readonly moves: readonly MoveRecord[]
+  readonly waivers: [string, number][]
 }
 
 /** Together these keep a report within the size of one gossip entry. */
@@ -65,8 +65,8 @@ export function encodeReport(report: HistoryReport): string {
     failures: report.failures.slice(-FAILURES_MAX),
     failedNewcomers: [...report.failedNewcomers].slice(-FAILURES_MAX),
     run: report.run,
-    moves: (report.moves ?? []).map((record) => withTimes(record, Math.round)),
-    waivers: [...(report.waivers ?? [])].map(([key, ms]) => [key, Math.round(ms)]),
+    moves: report.moves.map((record) => withTimes(record, Math.round)),
+    waivers: [...report.waivers].map(([key, ms]) => [key, Math.round(ms)]),
   }
   return JSON.stringify(encoded)
 }
@@ -104,8 +104,8 @@ export function decodeReport(text: string, nowMs: number): HistoryReport | null 
       failures: report.failures.map((failure) => ({ ...failure, untilMs: local(failure.untilMs) })),
       failedNewcomers: new Map(report.failedNewcomers.map(([range, stores]) => [range, [...stores]])),
       run: report.run,
-      moves: (report.moves ?? []).filter(isUsable).map((record) => withTimes(record, local)),
-      waivers: new Map((report.waivers ?? []).map(([key, ms]) => [key, local(ms)])),
+      moves: report.moves.filter(isUsable).map((record) => withTimes(record, local)),
+      waivers: new Map(report.waivers.map(([key, ms]) => [key, local(ms)])),
     }
   } catch {
     return null

@@ -14,7 +14,7 @@ export {
 export * from './landscape.ts'
 export { leaderRank } from './leader-rank.ts'
 export * from './load-history.ts'
-export * from './placement-support.ts'
+export * from './placement.ts'
 export type * from './route.ts'
 export * from './split-hint.ts'
 export * from './store-names.ts'

@@ -58,11 +58,8 @@ export interface BootstrapDeps {
   knownEpoch?(): string | null
   /** Whether this node knows of no range of any service. Absent means true. */
   isNewCluster?(): boolean
-  /**
-   * Whether a cluster that this node belonged to before it lost its disk may still be about to contact it. Absent means false.
-   * @internal
-   */
-  awaitsFormerPeers?(): boolean
+  /** Whether a cluster that this node belonged to before it lost its disk may still be about to contact it. */
+  awaitsFormerPeers(): boolean
   /** Generates a unique range ID. */
   newRange(): RangeId
 }
@@ -249,7 +246,7 @@ export class Bootstrapper {
       this.#proposeAtMs = null
       return this.#backOff(blocker)
     }
-    if (!isAccepted && this.#deps.awaitsFormerPeers?.()) {
+    if (!isAccepted && this.#deps.awaitsFormerPeers()) {
       // A backoff would outlast the wait.
       this.#waitsFor = 'this node may have lost its disk, so an existing cluster has a few seconds to contact it'
       this.#pollAtMs = this.#nowMs + POLL_MIN_MS

@@ -12,7 +12,7 @@ export interface MemberStore {
   readonly service: string
   readonly node: string
   readonly address: string
-  /** @internal The `node.machine` of its node, which gossip forgets once the node is down. Absent until gossip has shown it. */
+  /** The `node.machine` of its node, which gossip forgets once the node is down. Absent until gossip has shown it. */
   readonly machine?: string | undefined
   /** Empty until the store belongs to an epoch. */
   readonly epoch: string

@@ -34,7 +34,7 @@ export type Eviction =
       readonly services: readonly string[]
       /** No other node has joined the second cluster. */
       readonly isAlone: boolean
-      /** @internal `member` is the first node of this machine, and bootstrapped the second cluster. Absent if this node did. */
+      /** `member` is the first node of this machine, and bootstrapped the second cluster. Absent if this node did. */
       readonly hasJoined?: true
     }
 
@@ -46,7 +46,7 @@ interface NodeIdentityOptions {
   readonly dataDir: string
   /** `bootstrap.expect` is 1. */
   readonly bootstrapsAlone: boolean
-  /** @internal The addresses of the nodes that this node's configuration starts beside it. Absent if there are none. */
+  /** The addresses of the nodes that this node's configuration starts beside it. Absent if there are none. */
   readonly siblings?: readonly string[] | undefined
 }
 
@@ -60,10 +60,10 @@ interface NodeIdentityDeps {
   gossipEpoch?(service: string): string | null
   /** Asks the process at an address to identify itself. Resolves with null if none answers in time. */
   identify(address: string): Promise<Hello | null>
-  /** @internal Sends one handshake with the notice. It resolves even if that fails. Absent: no peer is told. */
-  notify?(address: string, notice: v1.SecondClusterNotice.$Properties): Promise<void>
-  /** @internal A node at the address of a present or former member reports a second cluster. Absent if reports are ignored. */
-  onLostWrites?(peer: { readonly node: string; readonly address: string; readonly report: string }): void
+  /** Sends one handshake with the notice. It resolves even if that fails. */
+  notify(address: string, notice: v1.SecondClusterNotice.$Properties): Promise<void>
+  /** A node at the address of a present or former member reports a second cluster. */
+  onLostWrites(peer: { readonly node: string; readonly address: string; readonly report: string }): void
   /** The members, the blocked processes or the conflicts changed. */
   onChange(): void
   /** Called at most once. */
@@ -238,7 +238,7 @@ export class NodeIdentity {
     this.#saveInBackground()
   }
 
-  /** @internal Gossip shows the machine of a member's store, which the handshake does not carry. */
+  /** Gossip shows the machine of a member's store, which the handshake does not carry. */
   learnMachine(store: string, machine: string | undefined): void {
     const member = this.members.find(({ id }) => id === store)
     if (!member || member.machine === machine) return
@@ -289,8 +289,8 @@ export class NodeIdentity {
       const { report, member } = notice
       const { siblings = [] } = this.#options
       await Promise.all(
-        [...new Set([member, ...siblings])].map(async (address) =>
-          this.#deps.notify?.(address, { report, isToSibling: siblings.includes(address) }),
+        [...new Set([member, ...siblings])].map((address) =>
+          this.#deps.notify(address, { report, isToSibling: siblings.includes(address) }),
         ),
       )
     }
@@ -311,7 +311,7 @@ export class NodeIdentity {
   #receiveNotice(peer: Hello, notice: v1.SecondClusterNotice.$Properties): void {
     const [address, report] = [peer.address ?? '', notice.report ?? '']
     if (this.#foreignServices(peer).length > 0) {
-      if (this.#nodeAt(address) !== '') this.#deps.onLostWrites?.({ node: peer.node ?? '', address, report })
+      if (this.#nodeAt(address) !== '') this.#deps.onLostWrites({ node: peer.node ?? '', address, report })
       return
     }
     const services = [...this.#deps.stores.keys()].filter((name) => epochAt(peer, name) === this.epochOf(name))

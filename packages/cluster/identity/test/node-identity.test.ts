@@ -40,6 +40,8 @@ async function start(own: Disk, { address = `${own.node}:1`, bootstrapsAlone = f
         },
       },
       identify: async (at) => (isPartitioned ? null : (listening.get(at)?.() ?? null)),
+      async notify() {},
+      onLostWrites() {},
       onChange() {},
       onEvicted() {},
     },

@@ -58,11 +58,8 @@ export interface FirstRangesOptions {
   readonly services: readonly BootstrapService[]
   /** Whether this node knows of no range of any service. Absent means true. */
   isNewCluster?(): boolean
-  /**
-   * For how long after its start this node proposes nothing, so that an existing cluster can contact it. Absent means 0.
-   * @internal
-   */
-  readonly formerPeersWaitMs?: number
+  /** For how long after its start this node proposes nothing, so that an existing cluster can contact it. */
+  readonly formerPeersWaitMs: number
 }
 
 export interface FirstRangesDeps {
@@ -135,9 +132,9 @@ export class FirstRanges {
     return bootstrapper?.first?.range.split('_')[0] ?? bootstrapper?.joins ?? null
   }
 
-  /** @internal Whether it is still too soon after the start to propose a first range. */
+  /** Whether it is still too soon after the start to propose a first range. */
   get awaitsFormerPeers(): boolean {
-    const { expect, formerPeersWaitMs = 0 } = this.#options
+    const { expect, formerPeersWaitMs } = this.#options
     return expect > 0 && !this.#isStateLost && this.#listenedMs < formerPeersWaitMs
   }
 

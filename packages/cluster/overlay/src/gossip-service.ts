@@ -15,7 +15,7 @@ export const SYNC_PATH = '/basekv.v1.Gossip/Sync'
 export const DELIVER_PATH = '/basekv.v1.Gossip/Deliver'
 export const FOUND_PATH = '/basekv.v1.Gossip/Found'
 export const CHOOSE_PATH = '/basekv.v1.Gossip/Choose'
-/** Metadata of a probe: the caller's epoch. Absent before it has one, and in earlier releases. */
+/** Metadata of a probe: the caller's epoch. Absent before it has one. */
 export const PROBE_EPOCH = 'base-kv-epoch'
 
 /** Includes the encryption and protobuf overhead. */

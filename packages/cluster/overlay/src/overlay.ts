@@ -265,7 +265,7 @@ export class Overlay {
     return this.#firstRanges?.epochOf(service) ?? null
   }
 
-  /** @internal Whether this node has met no cluster, and waits to be contacted by one before it bootstraps its own. */
+  /** Whether this node has met no cluster, and waits to be contacted by one before it bootstraps its own. */
   get awaitsFormerPeers(): boolean {
     return this.epoch === null && (this.#firstRanges?.awaitsFormerPeers ?? false)
   }

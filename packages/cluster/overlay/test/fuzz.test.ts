@@ -66,7 +66,7 @@ test('bootstrap requests', async () => {
       address: '127.0.0.1:1',
       seeds: [],
       secret: null,
-      bootstrap: { expect: 3, file, services: [hosted] },
+      bootstrap: { expect: 3, formerPeersWaitMs: 0, file, services: [hosted] },
     },
     {
       clock: { monotonicMs: () => (nowMs += 0.01), wallMs: () => nowMs },

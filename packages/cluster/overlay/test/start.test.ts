@@ -24,7 +24,7 @@ test('a listening node answers no bootstrap request before it has loaded its acc
       address: '127.0.0.1:1',
       seeds: [],
       secret: null,
-      bootstrap: { expect: 3, file, services: [] },
+      bootstrap: { expect: 3, formerPeersWaitMs: 0, file, services: [] },
     },
     {
       clock: { monotonicMs: () => 0, wallMs: () => 0 },

@@ -28,8 +28,8 @@ describe('a node that leaves', () => {
     expect(cluster.sets()).toEqual(['1,2,3', '4,5,6', '7,8,10'])
   })
 
-  test.each([{ rules: { copysets: 2 } }, { oldNode: 1 }])('is followed by new copysets with %j', (setting) => {
-    const cluster = new GrownCluster({ nodes: 7, ranges: 24, isInstant: true, ...setting })
+  test('is followed by new copysets if the rule consolidates them', () => {
+    const cluster = new GrownCluster({ nodes: 7, ranges: 24, isInstant: true, rules: { copysets: 2 } })
     cluster.lose(7)
     expect(cluster.sets()).toEqual(['1,2,3', '4,5,6'])
   })
@@ -56,7 +56,6 @@ describe('disks of unequal size', () => {
   test.each<[string, number[], Partial<ClusterSetting>]>([
     ['the sizes differ little', [1, 1.19, 1.05, 1.19, 1, 1.1], {}],
     ['a size is unknown', [1, 1, 1, 0, 2, 2], {}],
-    ['a node is old', [1, 1, 1, 2, 2, 2], { oldNode: 2 }],
     ['the cluster is all but empty', [100, 100, 100, 200, 200, 400], { rangeBytes: [MIB, MIB] }],
   ])('count as equal if %s', (_name, sizes, setting) => {
     const cluster = withDisks(sizes, setting)

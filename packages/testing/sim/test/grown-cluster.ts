@@ -1,6 +1,5 @@
 /** A model cluster that has grown from three nodes and converged, and what it copies when one node leaves or joins. */
 import { builtInFactories } from '@base-kv/balancers'
-import type { StoreDescriptor } from '@base-kv/landscape'
 import { configure, FactoryRegistry, type Rules, settingsOf } from '@base-kv/runtime/internal'
 import {
   BalancerHarness,
@@ -30,8 +29,6 @@ export interface ClusterSetting {
   /** The smallest and largest size of a range. */
   readonly rangeBytes?: readonly [number, number]
   readonly rules?: Rules
-  /** A node that announces the placement rules of release 0.2. */
-  readonly oldNode?: number
   /** One balancer's commands take effect at once. Otherwise each node runs a controller, and gossip is delayed. */
   readonly isInstant?: boolean
 }
@@ -72,11 +69,6 @@ export class GrownCluster extends ModelCluster {
   override addStore(n: number): void {
     super.addStore(n)
     Object.assign(this.stores.get(n)!, { diskBytes: 1e10 }, this.#setting.storeOf?.(n))
-  }
-
-  override describe(n: number): StoreDescriptor {
-    const store = super.describe(n)
-    return { ...store, statistics: { ...store.statistics, 'placement.version': n === this.#setting.oldNode ? 2 : 3 } }
   }
 
   bytesOn(n: number): number {

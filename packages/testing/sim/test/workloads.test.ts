@@ -11,12 +11,6 @@ test('balancers meet the targets under bursts and hot spots', async () => {
   for (const { on, off } of skewed) expect(on.busiest).toBeLessThan(0.75 * off.busiest)
 }, 300_000)
 
-test('a hot spot is relieved beside nodes of an old release', async () => {
-  const results = await workloadResults(['mixed-releases'], 5)
-  for (const { on, off } of results) expect(on.busiest).toBeLessThan(0.75 * off.busiest)
-  expect(results.flatMap(({ missed }) => missed)).toEqual([])
-}, 300_000)
-
 test('saturated nodes serve more when nodes join, with few splits and one copy of half the data', async () => {
   const [{ on, off, missed }, burst] = (await workloadResults(['grow-writes', 'one-burst'])) as [
     WorkloadResult,

@@ -12,10 +12,10 @@ import {
   MACHINE_ATTRIBUTE,
   type MergeRanges,
   noLoad,
-  PLACEMENT_VERSION,
   type RangeDescriptor,
   type RangeStatistics,
   type RangeVersion,
+  SERVING_LEVEL,
   type SplitHint,
   type SplitLoad,
   type SplitRange,
@@ -75,10 +75,6 @@ export interface ModelRange extends ModelMembers {
 export interface ModelStore {
   zone?: string
   machine?: string
-  /** Runs a release without machines and copysets. */
-  isOld?: boolean
-  /** Of a later release than that; by default the current one. */
-  placementVersion?: number
   cpu: number
   stalledMs: number
   free: number
@@ -86,7 +82,7 @@ export interface ModelStore {
   /** The setting `storage.diskFreePercentMin`, if it is not the default. */
   freePercentMin?: number
   delayMs?: number
-  /** The statistics `calls.load` and `reads.checks`, which an old store does not report. */
+  /** The statistics `calls.load` and `reads.checks`. */
   callLoad?: number
   readChecks?: number
   /** Relative to a usual node. */
@@ -224,9 +220,8 @@ export class ModelCluster {
         'node.delayMs': one.delayMs ?? 0,
         'disk.stalledMs': one.stalledMs,
         ...(one.speed && { 'cpu.speed': one.speed }),
-        ...(!one.isOld && one.callLoad && { 'calls.load': one.callLoad }),
-        ...(!one.isOld && one.readChecks && { 'reads.checks': one.readChecks }),
-        ...(!one.isOld && { 'placement.version': one.placementVersion ?? PLACEMENT_VERSION }),
+        ...(one.callLoad && { 'calls.load': one.callLoad }),
+        ...(one.readChecks && { 'reads.checks': one.readChecks }),
       },
       hlc: 0n,
       ranges: this.ranges
@@ -313,7 +308,7 @@ export class ModelCluster {
   #describeRange(range: ModelRange, n: number): RangeDescriptor {
     const isLeader = range.leader === n
     const { next } = range
-    const target = isLeader && range.target?.term === range.term && !this.stores.get(n)?.isOld && range.target
+    const target = isLeader && range.target?.term === range.term && range.target
     return {
       id: idOf(range),
       ver: { high: range.high, low: range.shownVer ?? range.ver },
@@ -343,7 +338,7 @@ export class ModelCluster {
       damage: '',
       statistics:
         isLeader && range.statistics ? { dataSize: range.size, ...range.statistics } : { dataSize: range.size },
-      level: range.level ?? 1,
+      level: range.level ?? SERVING_LEVEL,
       ...(range.middleKey && { middleKey: new TextEncoder().encode(range.middleKey) }),
       hlc: 0n,
     }

@@ -275,9 +275,7 @@ class ServiceRecovery {
     } catch (thrown) {
       // A later refusal must not suggest that the keys are untouched.
       if (this.#recreationError?.code === 'OutcomeUnknown') return false
-      const error = toKvError(thrown)
-      const outdated = `node ${creator?.node} runs a release that cannot re-create keys`
-      this.#recreationError = error.code === 'Unimplemented' ? new KvError(error.code, outdated) : error
+      this.#recreationError = toKvError(thrown)
       return false
     }
   }

@@ -1,13 +1,6 @@
 /** The default split for load: it is made when it lets work move to a store with room, and that is worth its cost. */
 import type { StoreId } from '@base-kv/base'
-import {
-  featureLevels,
-  levelOf,
-  LOAD_SCALES_MS,
-  type RangeDescriptor,
-  type RouteEntry,
-  type SplitHint,
-} from '@base-kv/landscape'
+import { LOAD_SCALES_MS, type RangeDescriptor, type RouteEntry, type SplitHint } from '@base-kv/landscape'
 import {
   type Finding,
   leaderWorkOf,
@@ -282,9 +275,9 @@ function dividingHint({ store, range }: RouteEntry): SplitHint | Finding {
   if (byCost) return spanningRequests(store, byCost) ?? (divides(range, byCost) ? byCost : indivisible(range, byCost))
   const hints = range.hints.toSorted((a, b) => sustainedCost([b]) - sustainedCost([a]))
   // A split or merge keeps the load, but not the keys. A new leader knows only the keys of the writes.
-  if (levelOf(range) >= featureLevels.crossRangeBatches && !hints[0]?.splitKey && hints[0]?.load.keys !== 1)
+  if (!hints[0]?.splitKey && hints[0]?.load.keys !== 1)
     return { status: 'waiting', rule: 'splitShare', reason: 'its leader has not yet measured where to split it' }
-  // Older nodes, and ranges with little load, report only the median keys of reads and of writes.
+  // Ranges with little load report only the median keys of reads and of writes.
   const divisible = hints.filter((hint) => divides(range, hint))
   if (2 * sustainedCost(divisible) <= sustainedCost(hints))
     return indivisible(

@@ -11,7 +11,7 @@ export const defaultRangesPerStore = (cores: number): number => Math.max(16, 4 *
 
 /** The lightest half that a load split makes has this share of `maxLoadPerRange`. */
 const COLD_SHARE = 0.1
-/** A moving hot spot leaves cold ranges, which are not merged before the upgrade or if merges are off. */
+/** A moving hot spot leaves cold ranges, which stay if merges are off. */
 const SMALL_RANGES_FACTOR = 4
 
 interface Count {

@@ -3,7 +3,7 @@
  * an operator pinned the split between them.
  */
 import { compareKeys, formatSize } from '@base-kv/base'
-import { featureLevels, levelOf, LOAD_SCALES_MS, type RouteEntry } from '@base-kv/landscape'
+import { levelOf, LOAD_SCALES_MS, type RouteEntry, SERVING_LEVEL } from '@base-kv/landscape'
 import type { Balancer, Evidence, Finding, Move, Outcome, RuleSpec, View } from '@base-kv/runtime/internal'
 import {
   durationText,
@@ -76,8 +76,8 @@ export const rangeMerge: Balancer<CoolDownState> = {
         judgeCold(pair, view, coolDowns, defaults)
       const obstacle = isFinding(verdict)
         ? verdict
-        : (findings.changing(left.range) ??
-          findings.changing(right.range) ??
+        : (findings.unsettled(left.range) ??
+          findings.unsettled(right.range) ??
           findings.incomplete(left.range) ??
           findings.incomplete(right.range))
       if (obstacle) {
@@ -139,12 +139,13 @@ function fixedObstacle({ left, right }: Pair, view: View): Finding | null {
   if (leaderPin) return pinned(leaderPin, 'leader', right)
   const a = levelOf(left.range)
   const b = levelOf(right.range)
-  if (a === b && !(view.isDefaulted && a < featureLevels.defaultMerges)) return null
+  // Below the serving level, a range is raised without an operator.
+  if (a === b || Math.min(a, b) < SERVING_LEVEL) return null
   return {
     status: 'blocked',
     rule: 'level',
     measured: Math.min(a, b),
-    limit: Math.max(a, b, featureLevels.defaultMerges),
+    limit: Math.max(a, b),
     reason: 'merging waits for `base-kv cluster upgrade`',
   }
 }
@@ -213,8 +214,7 @@ function activity(entry: RouteEntry, { landscape, rules, defaultedRules }: View)
   const usage = rangeUsage(landscape).get(range.id)
   const keys = usage ? usage.reads + usage.writes : 0
   const measured = defaultedRules?.has('maxLoadToMerge') ? (usage ? leaderWorkOf(usage, 'current') : 0) : keys
-  // Older nodes report no smoothed rate, so any load of theirs counts.
-  const limit = range.hints.some(({ load }) => load.rate === undefined) ? 0 : (rules.maxLoadToMerge ?? 0)
+  const limit = rules.maxLoadToMerge ?? 0
   if (measured <= limit) return null
   const allowed = defaultedRules?.has('maxLoadToMerge') ? workText(limit) : rateText(limit)
   const reason = `range ${range.id} serves ${rateText(keys)}, and a merge allows at most ${allowed} (maxLoadToMerge)`

@@ -1,13 +1,6 @@
 /** Splits ranges that are too large, hot by an operator's rule, or worth splitting for load (load-split.ts). */
 import { formatSize, type StoreId } from '@base-kv/base'
-import {
-  featureLevels,
-  levelOf,
-  type RangeDescriptor,
-  type RouteEntry,
-  type SplitHint,
-  type StoreDescriptor,
-} from '@base-kv/landscape'
+import type { RangeDescriptor, RouteEntry, SplitHint, StoreDescriptor } from '@base-kv/landscape'
 import type { Balancer, Evidence, Finding, Move, Outcome, RuleSpec, View } from '@base-kv/runtime/internal'
 import {
   countText,
@@ -204,7 +197,7 @@ class SplitPlan {
   }
 
   #canSplit(range: RangeDescriptor): boolean {
-    const obstacle = this.#findings.changing(range) ?? this.#findings.incomplete(range) ?? this.#cap.obstacle(range)
+    const obstacle = this.#findings.unsettled(range) ?? this.#findings.incomplete(range) ?? this.#cap.obstacle(range)
     return obstacle === null && !this.#view.backingOff.has(range.id)
   }
 
@@ -241,17 +234,7 @@ class SplitPlan {
       return { status: 'waiting', rule: size.rule, limit: size.limit, reason: 'the size has not been measured yet' }
     const reason = `the range holds ${formatSize(dataSize)} and splits above ${formatSize(size.limit)} (${basis})`
     if (dataSize <= size.limit) return { ...size, status: 'ok', reason }
-    const isUpgraded = levelOf(range) >= featureLevels.crossRangeBatches
-    if (!isUpgraded && !this.#isSet('maxSizePerRange')) {
-      return {
-        ...size,
-        status: 'blocked',
-        reason: `${reason}, but size splits wait for \`base-kv cluster upgrade\``,
-      }
-    }
-    // Before the upgrade a batch must stay in one range, and only the write hint's key respects that.
-    const writes = hintOf(range, 'kv_io_mutation')
-    const key = inside(range, !isUpgraded && writes ? writes.splitKey : range.middleKey)
+    const key = inside(range, range.middleKey)
     return key ? { ...size, key, reason } : { ...size, status: 'blocked', reason: `${reason}, but no key divides it` }
   }
 
@@ -261,7 +244,7 @@ class SplitPlan {
     // A member that is down cannot be replaced until the range fits on another store.
     const enablesRepair = isForSize && this.#defaults.fitsOnlyInParts(range)
     return (
-      this.#findings.changing(range) ??
+      this.#findings.unsettled(range) ??
       (enablesRepair ? null : (this.#findings.incomplete(range) ?? (isForSize ? this.#joining() : null))) ??
       (isForSize && !this.#isSet('maxRangesPerStore') ? null : this.#cap.obstacle(range)) ??
       (isForSize ? null : this.#busyCpu(entry, rule))

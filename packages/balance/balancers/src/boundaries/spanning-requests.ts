@@ -25,7 +25,7 @@ export function spanningRequests(store: StoreDescriptor, { load }: SplitHint): F
   )
 }
 
-/** For a leader of an older release, which reports only how its writes would be divided. */
+/** For a range without a `cost_split` hint, whose leader reports only how its writes would be divided. */
 export function spanningBatches(store: StoreDescriptor, { hints }: RangeDescriptor): Finding | null {
   const writes = hints.find(({ type }) => type === 'kv_io_mutation')?.load
   if (!writes || !hasTransactions(store)) return null

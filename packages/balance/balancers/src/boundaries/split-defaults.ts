@@ -3,7 +3,7 @@
  * size only if another node can take a part, or if a copy of it would take too long or would not fit on a disk.
  */
 import type { StoreId } from '@base-kv/base'
-import { type RangeDescriptor, supportsFewRanges } from '@base-kv/landscape'
+import type { RangeDescriptor } from '@base-kv/landscape'
 import { rangeUsage, spareBytes, type View } from '@base-kv/runtime/internal'
 import { countDownStores, isDecommissioning } from '../eligible.ts'
 
@@ -49,7 +49,6 @@ export class SplitDefaults {
   readonly #downCount: number
   /** The size of the service's data, counted once. */
   readonly #bytes: number
-  readonly #hasOldNode: boolean
   readonly #replicasPerRange: number
 
   constructor(view: View) {
@@ -60,7 +59,6 @@ export class SplitDefaults {
     )
     this.#downCount = countDownStores(view)
     this.#replicasPerRange = view.replicasPerRange ?? 0
-    this.#hasOldNode = !supportsFewRanges(landscape.stores)
     const ranges = [...rangeUsage(landscape).values()]
     const sizes = ranges.flatMap(({ range }) => range.statistics.dataSize ?? [])
     // A range without a size counts as an average one. Otherwise the limit would drop after a restart, and split the others.
@@ -75,9 +73,9 @@ export class SplitDefaults {
     return this.#limit(range, { storeCount, hasTaker, spareElsewhere, spareShare: SPARE_SHARE_MAX })
   }
 
-  /** The size up to which a cold range absorbs its neighbour. Null while a node of an older release would split the result again. */
-  coldMergeLimit(left: RangeDescriptor): MergeLimit | null {
-    return this.#hasOldNode ? null : { rule: 'maxSizePerRange * 3 / 4', limit: MERGE_SHARE * this.#lastingLimit(left) }
+  /** The size up to which a cold range absorbs its neighbour. */
+  coldMergeLimit(left: RangeDescriptor): MergeLimit {
+    return { rule: 'maxSizePerRange * 3 / 4', limit: MERGE_SHARE * this.#lastingLimit(left) }
   }
 
   /**
@@ -85,7 +83,7 @@ export class SplitDefaults {
    * that moves there. So only small ranges merge until then.
    */
   warmMergeLimit(left: RangeDescriptor, isSaturated: boolean): MergeLimit {
-    if (isSaturated && !this.#hasOldNode) return { rule: 'maxSizePerRange', limit: this.#lastingLimit(left) }
+    if (isSaturated) return { rule: 'maxSizePerRange', limit: this.#lastingLimit(left) }
     const share = this.#spare.size > membersOf(left).length ? SMALL_SHARE.spread : SMALL_SHARE.everywhere
     return { rule: 'maxSizeToMerge', limit: share * Math.min(COPY_BYTES.max, this.#floorBytes(this.#spare.size)) }
   }

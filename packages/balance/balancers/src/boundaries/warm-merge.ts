@@ -1,6 +1,6 @@
 /** The default merge of ranges that have load: it is made when their boundary costs more than it gains. */
 import { formatSize, type RangeId, type StoreId } from '@base-kv/base'
-import { type RouteEntry, supportsCosts } from '@base-kv/landscape'
+import type { RouteEntry } from '@base-kv/landscape'
 import {
   type Evidence,
   type Finding,
@@ -39,11 +39,11 @@ export class WarmMerges {
   /** The age of a mark is known up to this time. */
   readonly #lastedMaxMs: number
 
-  /** Null if an operator's rule says which ranges split or merge, or an older node would split them again. */
+  /** Null if an operator's rule says which ranges split or merge. */
   static of(view: View, pairs: () => readonly Pair[]): WarmMerges | null {
-    const { hasDefaultSplits, defaultedRules, rules, landscape } = view
+    const { hasDefaultSplits, defaultedRules, rules } = view
     const isDefault = hasDefaultSplits && Object.keys(rules).every((rule) => defaultedRules?.has(rule))
-    return isDefault && supportsCosts(landscape.stores) ? new WarmMerges(view, pairs()) : null
+    return isDefault ? new WarmMerges(view, pairs()) : null
   }
 
   private constructor(view: View, pairs: readonly Pair[]) {

@@ -2,7 +2,7 @@
  * Remembers how long each store's load has been outside the band, and whether earlier corrections lasted.
  *
  * Every node observes every store, but a store's own record is gossiped and overrides the others. So all nodes wait equally
- * long, even one that has just started. For a store of an older release, the local observation stands.
+ * long, even one that has just started. Until a store's record arrives, the local observation stands.
  */
 import type { StoreId } from '@base-kv/base'
 import type { Timestamps, View } from '@base-kv/runtime/internal'

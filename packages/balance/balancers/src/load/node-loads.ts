@@ -7,7 +7,6 @@
  * The weights are fitted to `npm run bench -- --suite scale`.
  */
 import type { StoreId } from '@base-kv/base'
-import { supportsFewRanges } from '@base-kv/landscape'
 import {
   leaderWorkOf,
   type LoadMeasure,
@@ -104,7 +103,7 @@ export class NodeLoads {
     }
     // Only the current rate of calls is known. At other measures, the same share of the load is assumed to come by calls.
     const current = sum([...this.pieces.keys()].map((usage) => leaderWorkOf(usage, 'current')))
-    for (const { id, statistics } of current > 0 && supportsFewRanges(landscape.stores) ? landscape.stores : []) {
+    for (const { id, statistics } of current > 0 ? landscape.stores : []) {
       const share = (statistics['calls.load'] ?? 0) / current
       ;(this.#loads.get(id) as Load).calls = share * sum([...led.values()])
       this.callFactor += share

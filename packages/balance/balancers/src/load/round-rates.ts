@@ -1,6 +1,6 @@
 /** How many rounds per second the present requests need. That decides what a further range or leader costs (node-loads.ts). */
 import type { StoreId } from '@base-kv/base'
-import { type Landscape, type StoreDescriptor, supportsFewRanges } from '@base-kv/landscape'
+import type { Landscape, StoreDescriptor } from '@base-kv/landscape'
 import { type LoadMeasure, rangeUsage, rateOf } from '@base-kv/runtime/internal'
 import { loadOf, type NodeLoads } from './node-loads.ts'
 
@@ -33,8 +33,6 @@ export class RoundRates {
   readonly #landscape: Landscape
   readonly #stores: ReadonlyMap<StoreId, StoreDescriptor>
   readonly #at: (measure: LoadMeasure) => NodeLoads
-  /** Until every store counts rounds alike, a leader of an older release would split again what a newer one has merged. */
-  readonly #isSupported: boolean
   readonly #entries = new Map<StoreId, number>()
 
   /** @param at the loads of the present placement */
@@ -42,7 +40,6 @@ export class RoundRates {
     this.#landscape = landscape
     this.#stores = new Map(landscape.stores.map((store) => [store.id, store]))
     this.#at = at
-    this.#isSupported = supportsFewRanges(landscape.stores)
   }
 
   /** Of the store that has the most. The clients of busy stores have no more requests to send, so further leaders add rounds. */
@@ -66,7 +63,7 @@ export class RoundRates {
     return stores.some((id) => {
       const cpu = this.#stores.get(id)?.statistics['cpu.usage'] ?? 0
       const inRounds = Math.max(ROUND_SECONDS.entry * this.#entriesOf(id), ROUND_SECONDS.check * this.#checksOf(id))
-      return Math.max(cpu, this.#isSupported ? inRounds : 0) >= BUSY[change]
+      return Math.max(cpu, inRounds) >= BUSY[change]
     })
   }
 
@@ -103,7 +100,7 @@ export class RoundRates {
 
   /** The store's read confirmations per second. */
   #checksOf(id: StoreId): number {
-    return this.#isSupported ? (this.#stores.get(id)?.statistics['reads.checks'] ?? 0) : 0
+    return this.#stores.get(id)?.statistics['reads.checks'] ?? 0
   }
 
   /** The log entries per second of the store's busiest range. Each round writes one. */

@@ -10,7 +10,6 @@
  * which the stores of one set cannot have.
  */
 import type { StoreId } from '@base-kv/base'
-import { supportsPlacement } from '@base-kv/landscape'
 import type { View } from '@base-kv/runtime/internal'
 import { type Copyset, CopysetLayout } from './copyset-layout.ts'
 import { evacuationProblem, isDecommissioning } from '../eligible.ts'
@@ -29,8 +28,6 @@ export interface CopysetSources {
   readonly canTake: (store: StoreId) => boolean
   /** Whether disks or processors call for clearly more on some stores than on others. */
   readonly hasUnequalShares: boolean
-  /** Whether some node runs a release that always forms sets, and would undo the moves of one that does not. */
-  readonly hasOldNode: boolean
   readonly outageWaits: OutageWaits
 }
 
@@ -53,7 +50,6 @@ export class Copysets {
   static of(view: View, sources: CopysetSources): Copysets | null {
     const { copysets = copysetModes.off, votersPerRange = 1, learnersPerRange } = view.rules
     if (copysets === copysetModes.off || votersPerRange === 1 || learnersPerRange !== 0) return null
-    if (!supportsPlacement(view.landscape.stores)) return null
     // By node name, so that the services of a new cluster choose the same nodes.
     const live = view.landscape.stores
       .filter((store) => !isDecommissioning(store, view) && !evacuationProblem(store, view))
@@ -67,7 +63,7 @@ export class Copysets {
   }
 
   private constructor(view: View, sources: CopysetSources, live: StoreId[], absent: StoreId[]) {
-    const { ranges, domains, canTake, hasUnequalShares, hasOldNode } = sources
+    const { ranges, domains, canTake, hasUnequalShares } = sources
     const size = view.rules.votersPerRange as number
     const stores = [...live, ...absent]
     const overlapMax = domains.leastOverlap(live, size)
@@ -94,7 +90,7 @@ export class Copysets {
     }
     this.strays = strays
     const consolidates = view.rules.copysets === copysetModes.consolidate
-    this.isWorthCopies = consolidates || hasOldNode || !(hasShrunk(view, absent) || hasUnequalShares)
+    this.isWorthCopies = consolidates || !(hasShrunk(view, absent) || hasUnequalShares)
     this.isBinding = consolidates || (this.isWorthCopies && strays <= stores.length)
     this.isComplete = this.usable.length === sets.length && stores.every((id) => this.usableWith(id).length > 0)
   }

@@ -1,6 +1,6 @@
 /** Which stores fail together: those on one machine, and those in one zone. A store without either is on its own. */
 import type { StoreId } from '@base-kv/base'
-import { MACHINE_ATTRIBUTE, type StoreDescriptor, supportsPlacement } from '@base-kv/landscape'
+import { MACHINE_ATTRIBUTE, type StoreDescriptor } from '@base-kv/landscape'
 import type { Evidence } from '@base-kv/runtime/internal'
 import { leastOf } from '../least.ts'
 
@@ -16,7 +16,7 @@ export class FailureDomains {
   readonly #zones: Domains
 
   constructor(stores: readonly StoreDescriptor[]) {
-    this.#machines = domainsOf(supportsPlacement(stores) ? stores : [], MACHINE_ATTRIBUTE)
+    this.#machines = domainsOf(stores, MACHINE_ATTRIBUTE)
     this.#zones = domainsOf(stores, 'zone')
     this.isShared = this.#machines.size + this.#zones.size > 0
   }

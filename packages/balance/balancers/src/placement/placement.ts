@@ -10,8 +10,6 @@ import {
   type Landscape,
   type RangeDescriptor,
   type StoreDescriptor,
-  supportsCosts,
-  supportsHeadroom,
 } from '@base-kv/landscape'
 import {
   countText,
@@ -128,12 +126,10 @@ export class Placement implements PlacementFacts {
       if (weights.bytes > 0) for (const store of [...voters, ...learners]) add(bytes, store, weights.bytes)
     }
     const { stores } = landscape
-    const hasOldNode = !supportsCosts(stores)
-    const knowsHeadroom = supportsHeadroom(stores)
     const bytesPerStore = [...bytes.values()].reduce((a, b) => a + b, 0) / Math.max(1, bytes.size)
-    const headroom = (this.headroom = this.#headroomOf(knowsHeadroom ? bytesPerStore : 0))
-    this.bytes = new Distribution(BYTES, bytes, replicas, hasOldNode ? undefined : diskWeights(stores, bytes))
-    const floor = knowsHeadroom && this.bytes.hasUnequalShares ? LOAD_FLOOR_BESIDE_DISKS : 0
+    const headroom = (this.headroom = this.#headroomOf(bytesPerStore))
+    this.bytes = new Distribution(BYTES, bytes, replicas, diskWeights(stores, bytes))
+    const floor = this.bytes.hasUnequalShares ? LOAD_FLOOR_BESIDE_DISKS : 0
     this.#loadQuantity = { ...LOAD, floor: Math.max(LOAD.floor, floor * Math.min(1, ...stores.map(coreShareOf))) }
     this.load = this.measureLoad(COPY_POLICY.scale)
     this.pastLoad = this.measureLoad(COPY_POLICY.pastScale)
@@ -145,7 +141,6 @@ export class Placement implements PlacementFacts {
       canTake: (id) => !this.problems.has(id) && headroom.hasSpace(id, largestBytes) && !isTight(id),
       hasUnequalShares:
         [this.bytes, this.load, this.pastLoad].some((one) => one.hasUnequalShares) || [...this.#steady].some(isTight),
-      hasOldNode,
       outageWaits: this.outageWaits,
     })
   }

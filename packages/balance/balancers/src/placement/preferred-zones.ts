@@ -1,6 +1,5 @@
 /** The rule `preferredZones` of `range-leader`: the zones that should hold the leaders, the best first. */
 import type { StoreId } from '@base-kv/base'
-import { supportsPreferredZones } from '@base-kv/landscape'
 import { type Finding, type ListRuleSpec, type View, ZONES_RULE } from '@base-kv/runtime/internal'
 
 /** The list is gossiped as one value, and in the balancer state of every store. */
@@ -18,32 +17,27 @@ export const preferredZonesRule: ListRuleSpec = {
 }
 
 export class PreferredZones {
-  /** Empty if the rule is not set, or not in effect. */
+  /** Empty if the rule is not set. */
   readonly names: readonly string[]
   /** The zones of `names` that have no live store. */
   readonly absent: readonly string[]
   /** Why the rule, or a part of it, has no effect. Null if there is no such reason. */
   readonly caveat: string | null = null
-  readonly #isSet: boolean
   readonly #zoneOf: ReadonlyMap<StoreId, string | undefined>
 
   constructor({ landscape: { stores }, preferredZones = [] }: Pick<View, 'landscape' | 'preferredZones'>) {
-    const isSupported = supportsPreferredZones(stores)
-    this.#isSet = preferredZones.length > 0
-    this.names = isSupported ? preferredZones : []
-    this.#zoneOf = new Map(this.#isSet ? stores.map(({ id, attributes }) => [id, attributes.zone]) : [])
+    this.names = preferredZones
+    this.#zoneOf = new Map(this.names.length > 0 ? stores.map(({ id, attributes }) => [id, attributes.zone]) : [])
     const live = [...new Set(this.#zoneOf.values())].flatMap((zone) => zone ?? []).sort()
     this.absent = this.names.filter((zone) => !live.includes(zone))
     if (this.absent.length > 0) this.caveat = absentZonesText(this.absent, live)
-    else if (this.#isSet && !isSupported)
-      this.caveat = 'preferredZones is not in effect until every node runs release 0.6.0 or later'
   }
 
   /** The status of a leader that stays on this store. Null if the rule is not set. */
   verdictOn(store: StoreId): Pick<Finding, 'status' | 'rule'> | null {
-    if (!this.#isSet) return null
+    if (this.names.length === 0) return null
     const better = this.names.slice(0, this.tierOf(store))
-    const isBlocked = this.names.length === 0 || better.some((zone) => this.absent.includes(zone))
+    const isBlocked = better.some((zone) => this.absent.includes(zone))
     return { status: isBlocked ? 'blocked' : 'ok', rule: preferredZonesRule.key }
   }
 

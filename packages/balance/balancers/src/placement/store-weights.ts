@@ -1,6 +1,6 @@
 /** The proportions in which stores share the data and the load: by the size of their disks, and the speed of their nodes. */
 import type { StoreId } from '@base-kv/base'
-import { type Landscape, type StoreDescriptor, supportsHeadroom } from '@base-kv/landscape'
+import type { Landscape, StoreDescriptor } from '@base-kv/landscape'
 
 /** A disk counts as equal to a smaller one up to this multiple of its size. */
 const SAME_SIZE_FACTOR = 1.2
@@ -38,7 +38,7 @@ const speedsIn = new WeakMap<Landscape, Weights | undefined>()
  */
 export function speedWeights(landscape: Landscape): Weights | undefined {
   if (speedsIn.has(landscape)) return speedsIn.get(landscape)
-  const stores = supportsHeadroom(landscape.stores) ? landscape.stores : []
+  const { stores } = landscape
   const measured = stores.flatMap(({ statistics }) => statistics['cpu.speed'] || []).sort((a, b) => a - b)
   // A node that has just started has not measured its processor yet.
   const usual = measured[measured.length >> 1] ?? 1

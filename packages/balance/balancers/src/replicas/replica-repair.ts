@@ -6,11 +6,11 @@
  * change leaves a range with fewer healthy voters than it has now or than its target, whichever is less.
  */
 import type { StoreId } from '@base-kv/base'
-import { type RangeDescriptor, type RouteEntry, supportsHeadroom } from '@base-kv/landscape'
+import type { RangeDescriptor, RouteEntry } from '@base-kv/landscape'
 import { countText, durationText, type Evidence, mayHoldVersion } from '@base-kv/runtime/internal'
 import { capacityProblem, impairmentOf, isDecommissioning, replacementProblem, SILENT_MAX_MS } from '../eligible.ts'
 import type { Members } from './move-targets.ts'
-import { CHANGE_MAX_MS, COOL_DOWN_MS, COOLING_DOWN, type ReplicaPlan } from './replica-plan.ts'
+import { COOL_DOWN_MS, COOLING_DOWN, type ReplicaPlan } from './replica-plan.ts'
 
 interface Change {
   readonly ids: readonly StoreId[]
@@ -167,11 +167,6 @@ function repairLearners(
   const reason = `the range has ${countText(ids.length, 'usable learner')} and the target is ${target === -1 ? 'one on every other node' : target}`
   const why = { rule: 'learnersPerRange', measured: ids.length, limit: target, reason }
   if (target !== -1 && ids.length > target) {
-    // Releases up to 0.3.0 publish no target, so the extra learner may be a future voter.
-    const leader = range.leader && plan.live.get(range.leader)
-    const changeMs = leader && !supportsHeadroom([leader]) ? coolDowns.leftMs(range.id, CHANGE_MAX_MS) : 0
-    if (changeMs > 0) plan.uncertainty ??= `range ${range.id} is adding a replica`
-    findings.wakeIn(changeMs)
     const waitMs = coolDowns.leftMs(range.id, COOL_DOWN_MS)
     if (waitMs > 0) {
       findings.add(range.id, {

@@ -29,7 +29,7 @@ export class DiskCluster extends ModelCluster {
     this.#random = random
     this.addRanges(ranges, (i) => [0, 1, 2].map((n) => 1 + ((i + n) % 3)))
     for (const [i, range] of this.ranges.entries())
-      Object.assign(range, { start: keyAt(i / ranges), end: keyAt((i + 1) / ranges), level: 2 })
+      Object.assign(range, { start: keyAt(i / ranges), end: keyAt((i + 1) / ranges) })
     this.#measureRanges()
     for (let n = 1; n <= stores; n++) this.addStore(n)
   }

@@ -4,14 +4,7 @@
  * Nodes have limited CPU time (cpu-model.ts), and measure only the load that they serve.
  */
 import type { Clock, Random, RangeId } from '@base-kv/base'
-import {
-  CALL_LOAD,
-  type Command,
-  type Landscape,
-  LATEST_LEVEL,
-  type RangeDescriptor,
-  type StoreDescriptor,
-} from '@base-kv/landscape'
+import { CALL_LOAD, type Command, type Landscape, type RangeDescriptor, type StoreDescriptor } from '@base-kv/landscape'
 import { isReplicaDue, isStoreDue } from '@base-kv/overlay'
 import { LoadRecorder } from '@base-kv/runtime/internal'
 import { ModelCluster, type ModelRange } from '@base-kv/test-kit'
@@ -73,7 +66,7 @@ export class LoadedCluster extends ModelCluster {
       [0, 1, 2].map((n) => 3 * Math.floor((i * nodes) / 3 / ranges) + ((i + n) % 3) + 1)
     this.addRanges(ranges, (i) => triple(i).filter((n) => n <= nodes))
     for (const [i, range] of this.ranges.entries())
-      Object.assign(range, { start: keyAt(i / ranges), end: keyAt((i + 1) / ranges), level: LATEST_LEVEL })
+      Object.assign(range, { start: keyAt(i / ranges), end: keyAt((i + 1) / ranges) })
     for (const range of this.ranges) this.#measuredOf(range)
   }
 
@@ -83,7 +76,6 @@ export class LoadedCluster extends ModelCluster {
     super.addStore(n, zones ? `zone-${(n - 1) % zones}` : undefined)
     Object.assign(this.stores.get(n) ?? {}, {
       diskBytes: 1e12,
-      isOld: this.#workload.oldNodes?.includes(n),
       speed: this.#workload.speedOf?.(n),
     })
     this.#reporters.set(n, { recorder: new LoadRecorder(), published: new Map() })
@@ -190,22 +182,21 @@ export class LoadedCluster extends ModelCluster {
     const reporter = this.#reporters.get(n) as Reporter
     const byStart = new Map(this.ranges.map((range) => [range.start, this.#measuredOf(range)]))
     const store = super.describe(n)
-    const isOld = this.#workload.oldNodes?.includes(n) === true
     const replicas = store.ranges.map((range) => {
       const { id, ver, boundary, role } = range
       const { demands, reads, writes } = byStart.get(decoder.decode(boundary.start ?? undefined)) as Measured
       const hints = [writes.hint, reads.get(n)?.hint].flatMap((hint) => hint ?? [])
-      if (role === 'Leader' && !isOld) hints.push(...costSplit(demands, hints, this.#workload.splitError))
+      if (role === 'Leader') hints.push(...costSplit(demands, hints, this.#workload.splitError))
       return { range, id, high: ver.high, boundary, isLeader: role === 'Leader', hints }
     })
-    const histories = isOld ? null : reporter.recorder.record(replicas, nowMs)
+    const histories = reporter.recorder.record(replicas, nowMs)
     const published: Reporter['published'] = new Map()
     const members = this.stores.size
     let hasChanged = false
     const ranges = replicas.map(({ range, id, high, hints }) => {
       const inherited = reporter.recorder.inheritedHints(id)
       const own = hints.filter((hint) => !inherited.some(({ type }) => type === hint.type))
-      const metrics = { hints: [...inherited, ...own], statistics: { ...range.statistics, ...histories?.get(id) } }
+      const metrics = { hints: [...inherited, ...own], statistics: { ...range.statistics, ...histories.get(id) } }
       let last = reporter.published.get(id)
       if (last?.high !== high || isReplicaDue(last.metrics, metrics, { ageMs: nowMs - last.atMs, members })) {
         last = { high, atMs: nowMs, metrics }

@@ -80,7 +80,7 @@ function workloadNamed(name: string): Workload {
 }
 
 function missedTargets(
-  { cycleS = Number.POSITIVE_INFINITY, size, lateCopiesMax = 0, hotSpotMaxS = HOT_SPOT_MAX_S }: Workload,
+  { cycleS = Number.POSITIVE_INFINITY, size, lateCopiesMax = 0 }: Workload,
   { on, off, best }: Pick<WorkloadResult, 'on' | 'off' | 'best'>,
 ): string[] {
   const checks = [
@@ -89,7 +89,7 @@ function missedTargets(
     [!size && on.busiest > (1 + BUSIER_SHARE_MAX) * off.busiest, 'busier than without balancers'],
     [on.lateCopies > lateCopiesMax, 'copies after two cycles'],
     [cycleS <= FAST_CYCLE_S && on.lateTransfers > FAST_CYCLE_TRANSFERS_MAX, `${on.lateTransfers} late transfers`],
-    [(on.hotSpotS ?? 0) > hotSpotMaxS, `a hot spot lasted over ${hotSpotMaxS} s`],
+    [(on.hotSpotS ?? 0) > HOT_SPOT_MAX_S, `a hot spot lasted over ${HOT_SPOT_MAX_S} s`],
   ] as const
   return checks.flatMap(([isMissed, target]) => (isMissed ? target : []))
 }

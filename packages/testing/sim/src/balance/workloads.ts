@@ -24,8 +24,6 @@ export interface Workload {
   /** Ranges of equal width. They start with even counts, on disjoint triples of nodes that hold adjacent keys. */
   readonly ranges: number
   readonly zones?: number
-  /** Nodes that run a release without load history. */
-  readonly oldNodes?: readonly number[]
   /** Of each node; a whole core by default. */
   readonly size?: NodeSize
   /** The share of that capacity which a node has; by default all. */
@@ -43,8 +41,6 @@ export interface Workload {
   readonly lateCopiesMax?: number
   /** Set if a lasting hot spot appears, with the times when one does. */
   readonly hotSpotsAtS?: readonly number[]
-  /** How long one may last; a minute by default. */
-  readonly hotSpotMaxS?: number
   /** Each measurement deviates from the true load by up to this share. */
   readonly noise?: number
   /** Split keys come from a sample. They leave this much more of the load on the left than intended. */
@@ -260,16 +256,6 @@ export const workloads: readonly Workload[] = [
       { atS: 10 * MINUTE, start: [1, 4] },
     ],
     streams: () => [uniform(9_000)],
-  },
-  {
-    ...threeNodes,
-    name: 'mixed-releases',
-    about: 'a hot spot, with two nodes that report no load history',
-    oldNodes: [1, 2],
-    // Old nodes split only into halves, so three equal shares take a further round of splits.
-    hotSpotMaxS: 2 * MINUTE,
-    hotSpotsAtS: [0],
-    streams: () => [uniform(900), uniform(6_000, part(0, 9))],
   },
   {
     ...threeNodes,

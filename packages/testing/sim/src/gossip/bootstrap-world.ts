@@ -69,6 +69,7 @@ export class BootstrapWorld extends GossipWorld {
           swim.members().flatMap(({ host, state }) => (state === 'alive' || state === 'suspect' ? [host] : [])),
         seeds: () => seeds.map((seed) => swim.hostAt(seed) ?? null),
         epoch: () => disk.replica,
+        awaitsFormerPeers: () => false,
         newRange: () => rangeId(++this.#ranges, 0n),
       },
     )
