@@ -1,5 +1,5 @@
 /** The free disk space and the CPU usage of stores, as replicas and leaders move between them. */
-import { BUSY } from '@base-kv/balancers'
+import { ROUND_SETTINGS } from '@base-kv/balancers'
 import type { StoreId } from '@base-kv/base'
 import type { Landscape, StoreDescriptor } from '@base-kv/landscape'
 import { rangeUsage, workOf } from '@base-kv/runtime/internal'
@@ -22,8 +22,8 @@ export class ProjectedResources {
 
   constructor(original: Landscape) {
     this.#before = sharesOf(original)
-    const isSaturated = original.stores.some(({ statistics }) => statistics['cpu.usage'] >= BUSY.merge)
-    this.#busyCpuMin = isSaturated ? BUSY.split : 0
+    const isSaturated = original.stores.some(({ statistics }) => statistics['cpu.usage'] >= ROUND_SETTINGS.merge.busyShare)
+    this.#busyCpuMin = isSaturated ? ROUND_SETTINGS.split.busyShare : 0
     let cpu = 0
     let work = 0
     for (const { id, statistics } of original.stores) {

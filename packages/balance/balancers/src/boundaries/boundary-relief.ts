@@ -9,8 +9,8 @@ import { countDownStores, leaderProblems, rebalanceProblem } from '../eligible.t
 import { FailureDomains } from '../placement/failure-domains.ts'
 import { PreferredZones } from '../placement/preferred-zones.ts'
 import { compareText, leastOf } from '../least.ts'
-import { loadOf, NodeLoads, type Piece, pieceOf, replicaShareOf } from '../load/node-loads.ts'
-import { type BoundaryChange, BUSY, RoundRates, type Rounds } from '../load/round-rates.ts'
+import { loadOf, NodeLoads, type RangeLoad, rangeLoadOf, replicaShareOf } from '../load/node-loads.ts'
+import { type BoundaryChange, RoundRates, ROUND_SETTINGS, type Rounds } from '../load/round-rates.ts'
 
 /** A store with this CPU usage has no room for further work. */
 export const CPU_FULL = 0.8
@@ -132,7 +132,7 @@ export class BoundaryRelief {
 
   /** Of dividing a range into each of these numbers of equal parts. */
   ofSplits(usage: RangeUsage, partCounts: readonly number[], assumed: Assumptions): Relief[] {
-    const whole = this.#at(assumed.measure).pieces.get(usage)
+    const whole = this.#at(assumed.measure).ranges.get(usage)
     if (whole === undefined) return partCounts.map(() => ({ before: 0, after: 0, bytes: 0 }))
     const place = this.#placer('split', [whole], assumed)
     const before = place([whole])
@@ -145,14 +145,14 @@ export class BoundaryRelief {
   /** Of merging two ranges that have leaders. The right one moves to the stores of the left. */
   ofMerge(left: RangeUsage, right: RangeUsage, assumed: Assumptions): Relief {
     const loads = this.#at(assumed.measure)
-    const pieces = [left, right].map((usage) => loads.pieces.get(usage) ?? pieceOf(usage, assumed.measure))
-    const [a, b] = pieces as [Piece, Piece]
+    const ranges = [left, right].map((usage) => loads.ranges.get(usage) ?? rangeLoadOf(usage, assumed.measure))
+    const [a, b] = ranges as [RangeLoad, RangeLoad]
     const merged = { ...a, reads: a.reads + b.reads, writes: a.writes + b.writes, bytes: a.bytes + b.bytes }
     const bytes = copiedBytes(b, a.voters)
     if (loadOf(merged) < RELIEF_SHARE_MIN * loads.workOf(a.leader)) {
       // Ranges this small fit anywhere, so only their own cost matters.
       const rounds = this.#roundRates.of([a.leader], assumed.measure, 'merge')(loads)
-      const loadWith = (next: readonly Piece[]): number =>
+      const loadWith = (next: readonly RangeLoad[]): number =>
         replacing(loads, [a, b], next, () => loads.of(a.leader, rounds))
       return { before: loadWith([a, { ...a, reads: b.reads, writes: b.writes }]), after: loadWith([merged]), bytes }
     }
@@ -172,12 +172,12 @@ export class BoundaryRelief {
     return { before: peakOf(this.#view), after: peakOf(next) }
   }
 
-  /** @returns a function that places its pieces instead of `old`, together with the other busy ranges of the same leaders */
+  /** @returns a function that places its ranges instead of `old`, together with the other busy ranges of the same leaders */
   #placer(
     kind: BoundaryChange,
-    old: readonly Piece[],
+    old: readonly RangeLoad[],
     { measure, copies }: Assumptions,
-  ): (pieces: readonly Piece[]) => Placed {
+  ): (ranges: readonly RangeLoad[]) => Placed {
     const loads = this.#at(measure)
     const leaders = [...new Set(old.map(({ leader }) => leader))]
     const rounds = this.#roundRates.of(leaders, measure, kind)
@@ -187,43 +187,43 @@ export class BoundaryRelief {
       measure,
     )
     const others = leaders
-      .flatMap((id) => loads.heldBy(id).filter((piece) => piece.leader === id && !old.includes(piece)))
+      .flatMap((id) => loads.heldBy(id).filter((range) => range.leader === id && !old.includes(range)))
       .sort((a, b) => loadOf(b) - loadOf(a))
       .slice(0, MOVABLE_MAX)
     const surroundings = { loads, leaders, rounds, meanWork, copies }
-    return (pieces) =>
-      replacing(loads, [...old, ...others], [], () => this.#place([...pieces, ...others], surroundings))
+    return (ranges) =>
+      replacing(loads, [...old, ...others], [], () => this.#place([...ranges, ...others], surroundings))
   }
 
   /**
-   * Places the busiest piece first, each where its requests leave the lowest load. The balancers that move ranges count neither calls nor rounds,
+   * Places the busiest range first, each where its requests leave the lowest load. The balancers that move ranges count neither calls nor rounds,
    * so they would not make a placement that only saves some. Leaves `loads` unchanged.
    */
-  #place(pieces: readonly Piece[], { loads, leaders, rounds, meanWork, copies }: Surroundings): Placed {
+  #place(ranges: readonly RangeLoad[], { loads, leaders, rounds, meanWork, copies }: Surroundings): Placed {
     const concerned = new Set(leaders)
-    const placed: Piece[] = []
+    const placed: RangeLoad[] = []
     let bytes = 0
-    const sorted = pieces.toSorted((a, b) => loadOf(b) - loadOf(a))
-    for (const [at, piece] of sorted.entries()) {
-      const takers = ({ leader, voters }: Piece): StoreId[] => [
+    const sorted = ranges.toSorted((a, b) => loadOf(b) - loadOf(a))
+    for (const [at, range] of sorted.entries()) {
+      const affected = ({ leader, voters }: RangeLoad): StoreId[] => [
         leader,
-        ...voters.filter((id) => !piece.voters.includes(id)),
+        ...voters.filter((id) => !range.voters.includes(id)),
       ]
-      const peakWith = (option: Piece): number =>
-        replacing(loads, [], [option], () => Math.max(...takers(option).map((id) => loads.workOf(id))))
-      const target = (copies ? this.#otherVoters(piece, loads, placed) : []).find((voters) =>
-        narrowsGap(piece, voters, loads, sorted.slice(at)),
+      const peakWith = (option: RangeLoad): number =>
+        replacing(loads, [], [option], () => Math.max(...affected(option).map((id) => loads.workOf(id))))
+      const target = (copies ? this.#otherVoters(range, loads, placed) : []).find((voters) =>
+        narrowsGap(range, voters, loads, sorted.slice(at)),
       )
-      const options = (target ? [piece.voters, target] : [piece.voters]).flatMap((voters) =>
+      const options = (target ? [range.voters, target] : [range.voters]).flatMap((voters) =>
         this.#view.disabledMoves?.transfers
-          ? { ...piece, voters, leader: voters.find((id) => id === piece.leader) ?? (voters[0] as StoreId) }
+          ? { ...range, voters, leader: voters.find((id) => id === range.leader) ?? (voters[0] as StoreId) }
           : this.#inBestZone(voters).flatMap((leader) =>
-              this.#mayLead.has(leader) || leaders.includes(leader) ? { ...piece, voters, leader } : [],
+              this.#mayLead.has(leader) || leaders.includes(leader) ? { ...range, voters, leader } : [],
             ),
       )
-      const best = leastOf([piece, ...options], (option) => [Math.round(peakWith(option))]) as Piece
-      for (const id of takers(best)) concerned.add(id)
-      bytes += copiedBytes(piece, best.voters)
+      const best = leastOf([range, ...options], (option) => [Math.round(peakWith(option))]) as RangeLoad
+      for (const id of affected(best)) concerned.add(id)
+      bytes += copiedBytes(range, best.voters)
       loads.add(best)
       placed.push(best)
     }
@@ -233,7 +233,7 @@ export class BoundaryRelief {
       loads.callsMax(),
       ...[...concerned].map((id) => loads.of(id, needed) + Math.max(0, meanWork - loads.workOf(id))),
     )
-    for (const piece of placed) loads.add(piece, -1)
+    for (const range of placed) loads.add(range, -1)
     return { peak, bytes }
   }
 
@@ -244,8 +244,12 @@ export class BoundaryRelief {
     return voters.filter((id) => this.#zones.tierOf(id) === tier)
   }
 
-  /** Sets of voters around the lightest store that lacks the piece: first those of its busy ranges, as in a copyset, then the lightest. */
-  #otherVoters({ voters, learners }: Piece, loads: NodeLoads, placed: readonly Piece[]): (readonly StoreId[])[] {
+  /** Sets of voters around the lightest store that lacks the range: first those of its busy ranges, as in a copyset, then the lightest. */
+  #otherVoters(
+    { voters, learners }: RangeLoad,
+    loads: NodeLoads,
+    placed: readonly RangeLoad[],
+  ): (readonly StoreId[])[] {
     const lightest = (stores: readonly StoreId[], beside: readonly StoreId[]): StoreId | undefined =>
       leastOf(stores, (id) => [this.#domains.overlap(id, beside), loads.workOf(id)], compareText)
     // Learners apply every write wherever the voters are.
@@ -257,7 +261,7 @@ export class BoundaryRelief {
             [],
           )
     if (first === undefined) return []
-    const known = [...loads.heldBy(first), ...placed].find((piece) => piece.voters.includes(first))?.voters
+    const known = [...loads.heldBy(first), ...placed].find((range) => range.voters.includes(first))?.voters
     // `replica-count` keeps to the set even if its leader has no CPU time to spare.
     const sets = known?.every((id) => voters.includes(id) || this.#healthy.has(id)) ? [known] : []
     const free = [...new Set([...this.#mayHost, ...voters])]
@@ -283,12 +287,12 @@ export class BoundaryRelief {
     const { voters, learners } = config
     const storeCount = this.#stores.size + countDownStores(this.#view)
     if (storeCount <= voters.length + learners.length) return this.#roundRates.isBusy(voters, 'merge')
-    return voters.some((id) => (this.#stores.get(id)?.statistics['cpu.usage'] ?? 0) >= BUSY.merge)
+    return voters.some((id) => (this.#stores.get(id)?.statistics['cpu.usage'] ?? 0) >= ROUND_SETTINGS.merge.busyShare)
   }
 
-  /** Whether the rounds of a store count as they are measured when a split is judged. */
-  paysForRounds(id: StoreId, measure: LoadMeasure): boolean {
-    return this.#roundRates.paysForRounds(id, measure, 'split')
+  /** Whether a voter of the store's ranges is busy by the threshold for splits, so that further rounds cost throughput. */
+  hasBusyVoter(id: StoreId, measure: LoadMeasure): boolean {
+    return this.#roundRates.hasBusyVoter(id, measure, 'split')
   }
 
   #at(measure: LoadMeasure): NodeLoads {
@@ -301,23 +305,28 @@ export class BoundaryRelief {
 /**
  * Whether each replica that moves leaves its source and its target no further apart than they were. `replica-count` makes no other
  * move, however well it would spread the leaders.
- * @param unplaced the pieces that `loads` lacks, including this one
+ * @param unplaced the ranges that `loads` lacks, including this one
  */
-function narrowsGap(piece: Piece, next: readonly StoreId[], loads: NodeLoads, unplaced: readonly Piece[]): boolean {
-  const share = replicaShareOf(piece)
+function narrowsGap(
+  range: RangeLoad,
+  next: readonly StoreId[],
+  loads: NodeLoads,
+  unplaced: readonly RangeLoad[],
+): boolean {
+  const share = replicaShareOf(range)
   const heldBy = (id: StoreId): number =>
     unplaced.reduce((sum, one) => sum + (one.voters.includes(id) ? replicaShareOf(one) : 0), loads.replicaLoadOf(id))
   const ascending = (stores: readonly StoreId[], except: readonly StoreId[], added: number): number[] =>
     stores.flatMap((id) => (except.includes(id) ? [] : (heldBy(id) + added) / loads.speedOf(id))).sort((a, b) => a - b)
-  const sources = ascending(piece.voters, next, 0)
-  return ascending(next, piece.voters, share).every((target, at) => Math.round((sources[at] ?? 0) - target) >= 0)
+  const sources = ascending(range.voters, next, 0)
+  return ascending(next, range.voters, share).every((target, at) => Math.round((sources[at] ?? 0) - target) >= 0)
 }
 
 /** Runs `read` while `loads` has `next` instead of `old`. */
-function replacing<T>(loads: NodeLoads, old: readonly Piece[], next: readonly Piece[], read: () => T): T {
+function replacing<T>(loads: NodeLoads, old: readonly RangeLoad[], next: readonly RangeLoad[], read: () => T): T {
   const apply = (sign: number): void => {
-    for (const piece of old) loads.add(piece, -sign)
-    for (const piece of next) loads.add(piece, sign)
+    for (const range of old) loads.add(range, -sign)
+    for (const range of next) loads.add(range, sign)
   }
   apply(1)
   const result = read()
@@ -331,5 +340,5 @@ const difference = (before: Placed, after: Placed): Relief => ({
   bytes: Math.max(0, after.bytes - before.bytes),
 })
 
-const copiedBytes = ({ bytes, voters }: Piece, next: readonly StoreId[]): number =>
+const copiedBytes = ({ bytes, voters }: RangeLoad, next: readonly StoreId[]): number =>
   bytes * next.filter((id) => !voters.includes(id)).length

@@ -183,7 +183,7 @@ export class LoadSplits {
     const effect = `${servedText(usage)}, and splitting it in ${parts} ${reliefText(plan)}`
     const figures = { parts, ...reliefFigures(plan) }
     // The estimate of the rounds has an error too. It matters less while they cost only idle time.
-    const share = RELIEF_SHARE_MIN / (this.#relief.paysForRounds(store.id, 'sustained') ? 1 : 2)
+    const share = RELIEF_SHARE_MIN / (this.#relief.hasBusyVoter(store.id, 'sustained') ? 1 : 2)
     const limit = Math.max(reliefMin, Math.round(share * plan.before))
     const sides = { rule: 'relief', measured: Math.round(reliefOf(plan)), limit, figures }
     const { transfers, copies: hasNoCopies } = this.#view.disabledMoves ?? {}
@@ -242,7 +242,7 @@ export class LoadSplits {
       return `that node spends ${percentText(callShare)} of its work for requests on receiving plain gRPC calls or HTTP requests, which no split moves; the client library avoids most of that work`
     const remedies = [
       'more nodes with spare CPU',
-      ...(this.#relief.paysForRounds(leader, 'sustained') ? ['more requests in flight'] : []),
+      ...(this.#relief.hasBusyVoter(leader, 'sustained') ? ['more requests in flight'] : []),
       // Every voter applies every write, wherever the leader is.
       ...(writes > 0 ? ['a larger share of reads'] : []),
     ]

@@ -36,7 +36,7 @@ interface SizeLimit {
 interface Room {
   readonly storeCount: number
   /** Whether a store that will not hold the whole range could take a part of it. */
-  readonly hasTaker: boolean
+  readonly hasSpareNode: boolean
   /** The most spare space on a store that lacks the range. */
   readonly spareElsewhere: number
   /** How much of a store's spare space the range may take. */
@@ -69,8 +69,8 @@ export class SplitDefaults {
   sizeLimit(range: RangeDescriptor): SizeLimit {
     const spareElsewhere = this.#usableSpareElsewhere(range)
     const storeCount = this.#spare.size
-    const hasTaker = Number.isFinite(spareElsewhere) && storeCount > this.#replicasOf(range)
-    return this.#limit(range, { storeCount, hasTaker, spareElsewhere, spareShare: SPARE_SHARE_MAX })
+    const hasSpareNode = Number.isFinite(spareElsewhere) && storeCount > this.#replicasOf(range)
+    return this.#limit(range, { storeCount, hasSpareNode, spareElsewhere, spareShare: SPARE_SHARE_MAX })
   }
 
   /** The size up to which a cold range absorbs its neighbour. */
@@ -96,13 +96,15 @@ export class SplitDefaults {
   /** A limit that still holds if disk space shrinks, a full store gets some room, or the stores that are down return. */
   #lastingLimit(range: RangeDescriptor): number {
     const storeCount = this.#spare.size + this.#downCount
-    const hasTaker = storeCount > this.#replicasOf(range)
+    const hasSpareNode = storeCount > this.#replicasOf(range)
     const spareElsewhere = this.#spareElsewhere(range)
-    return this.#limit(range, { storeCount, hasTaker, spareElsewhere, spareShare: SPARE_SHARE_MAX / 2 }).limit
+    return this.#limit(range, { storeCount, hasSpareNode, spareElsewhere, spareShare: SPARE_SHARE_MAX / 2 }).limit
   }
 
-  #limit(range: RangeDescriptor, { storeCount, hasTaker, spareElsewhere, spareShare }: Room): SizeLimit {
-    const part = hasTaker ? Math.min(this.#bytes / RANGES_MIN, this.#shareBytes(storeCount)) : Number.POSITIVE_INFINITY
+  #limit(range: RangeDescriptor, { storeCount, hasSpareNode, spareElsewhere, spareShare }: Room): SizeLimit {
+    const part = hasSpareNode
+      ? Math.min(this.#bytes / RANGES_MIN, this.#shareBytes(storeCount))
+      : Number.POSITIVE_INFINITY
     const byTime = Math.min(COPY_BYTES.max, Math.max(COPY_BYTES.min, part))
     const spare = Math.min(spareElsewhere, ...membersOf(range).flatMap((id) => this.#spare.get(id) ?? []))
     const byDisk = Math.max(this.#floorBytes(storeCount), spareShare * spare)

@@ -2,9 +2,9 @@
  * Estimates the CPU time that a placement of ranges costs each store, in units of load per second.
  *
  * A leader pays for each request, and a follower for each write. A call of plain gRPC or HTTP also costs the node that receives it,
- * wherever the leader is. Requests are served in rounds. In every round, a store pays for each busy range that it holds, and for
- * each link: a leader and a follower that share a busy range. So more ranges and more leaders cost more for the same requests.
- * The weights are fitted to `npm run bench -- --suite scale`.
+ * wherever the leader is. Requests are served in rounds, which round-rates.ts defines. In every round, a store pays for each busy
+ * range that it holds, and for each link: a leader and a follower that share a busy range. So more ranges and more leaders cost
+ * more for the same requests. The weights are fitted to `npm run bench -- --suite scale`.
  */
 import type { StoreId } from '@base-kv/base'
 import {
@@ -31,8 +31,8 @@ const SPREAD_ROUNDS_SHARE = 0.5
 /** A range or link with less than this share of the busiest store's load misses rounds in proportion. */
 const BUSY_SHARE = 1 / 256
 
-/** A range, or a part or union of ranges, and where it is. */
-export interface Piece {
+/** The load and the placement of a range. It may be one that a split or merge would make. */
+export interface RangeLoad {
   readonly reads: number
   readonly writes: number
   readonly bytes: number
@@ -41,7 +41,7 @@ export interface Piece {
   readonly learners: readonly StoreId[]
 }
 
-interface Load {
+interface StoreLoad {
   /** As a share of the fastest store's. */
   readonly speed: number
   work: number
@@ -49,8 +49,9 @@ interface Load {
   calls: number
   /** The load as `replica-count` weighs it, wherever the leaders are. */
   held: number
-  /** The load of the pieces that this store leads. */
+  /** The load of the ranges that this store leads. */
   led: number
+  /** Its busy ranges and links. Those with little load count as a fraction. */
   ranges: number
   links: number
   /** The load that this store leads and each other one follows. */
@@ -59,18 +60,18 @@ interface Load {
 
 const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0)
 
-export const loadOf = ({ reads, writes }: Piece): number => reads + writes
+export const loadOf = ({ reads, writes }: RangeLoad): number => reads + writes
 
-/** What each voter of a piece counts for in `replica-count`. */
-export const replicaShareOf = ({ reads, writes, voters }: Piece): number => writes + reads / voters.length
+/** What each voter of a range counts for in `replica-count`. */
+export const replicaShareOf = ({ reads, writes, voters }: RangeLoad): number => writes + reads / voters.length
 
 export class NodeLoads {
   /** The ranges that have load, by their usage. */
-  readonly pieces = new Map<RangeUsage, Piece>()
+  readonly ranges = new Map<RangeUsage, RangeLoad>()
   /** The cost of all requests with the calls that bring them, as a multiple of their load. */
   readonly callFactor: number = 1
-  readonly #loads = new Map<StoreId, Load>()
-  readonly #held = new Map<StoreId, Piece[]>()
+  readonly #loads = new Map<StoreId, StoreLoad>()
+  readonly #held = new Map<StoreId, RangeLoad[]>()
   readonly #busyLoad: number
 
   constructor({ landscape, nodes }: Pick<View, 'landscape' | 'nodes'>, measure: LoadMeasure) {
@@ -95,29 +96,29 @@ export class NodeLoads {
       this.#held.set(id, [])
     }
     for (const usage of rangeUsage(landscape).values()) {
-      const piece = pieceOf(usage, measure)
-      if (piece === null || loadOf(piece) === 0) continue
-      this.pieces.set(usage, piece)
-      led.set(piece.leader, (led.get(piece.leader) ?? 0) + loadOf(piece))
-      for (const id of piece.voters) this.#held.get(id)?.push(piece)
+      const range = rangeLoadOf(usage, measure)
+      if (range === null || loadOf(range) === 0) continue
+      this.ranges.set(usage, range)
+      led.set(range.leader, (led.get(range.leader) ?? 0) + loadOf(range))
+      for (const id of range.voters) this.#held.get(id)?.push(range)
     }
     // Only the current rate of calls is known. At other measures, the same share of the load is assumed to come by calls.
-    const current = sum([...this.pieces.keys()].map((usage) => leaderWorkOf(usage, 'current')))
+    const current = sum([...this.ranges.keys()].map((usage) => leaderWorkOf(usage, 'current')))
     for (const { id, statistics } of current > 0 ? landscape.stores : []) {
       const share = (statistics['calls.load'] ?? 0) / current
-      ;(this.#loads.get(id) as Load).calls = share * sum([...led.values()])
+      ;(this.#loads.get(id) as StoreLoad).calls = share * sum([...led.values()])
       this.callFactor += share
     }
     this.#busyLoad = Math.max(1, BUSY_SHARE * Math.max(...led.values()))
-    for (const piece of this.pieces.values()) this.add(piece)
+    for (const range of this.ranges.values()) this.add(range)
   }
 
-  /** The pieces that a store had a voter of at first. */
-  heldBy(store: StoreId): readonly Piece[] {
+  /** The ranges that a store had a voter of at first. */
+  heldBy(store: StoreId): readonly RangeLoad[] {
     return this.#held.get(store) ?? []
   }
 
-  /** The sum of `replicaShareOf` over the pieces that a store has now. */
+  /** The sum of `replicaShareOf` over the ranges that a store has now. */
   replicaLoadOf(store: StoreId): number {
     return this.#loads.get(store)?.held ?? 0
   }
@@ -164,19 +165,19 @@ export class NodeLoads {
     return total < 1 ? 1 : 1 + SPREAD_ROUNDS_SHARE * (1 - squares / total ** 2)
   }
 
-  /** @param sign -1 to remove the piece */
-  add(piece: Piece, sign = 1): void {
-    const leader = this.#loads.get(piece.leader)
+  /** @param sign -1 to remove the range */
+  add(range: RangeLoad, sign = 1): void {
+    const leader = this.#loads.get(range.leader)
     if (leader === undefined) return
-    const total = loadOf(piece)
+    const total = loadOf(range)
     leader.led += sign * total
-    for (const members of [piece.voters, piece.learners]) {
+    for (const members of [range.voters, range.learners]) {
       for (const id of members) {
         const load = this.#loads.get(id)
         if (load === undefined) continue
-        load.held += sign * replicaShareOf(piece)
+        load.held += sign * replicaShareOf(range)
         load.ranges += sign * this.#activity(total)
-        load.work += sign * (load === leader ? total : FOLLOWER_SHARE * piece.writes)
+        load.work += sign * (load === leader ? total : FOLLOWER_SHARE * range.writes)
         if (load === leader) continue
         const before = leader.flows.get(id) ?? 0
         const change = this.#activity(before + sign * total) - this.#activity(before)
@@ -193,7 +194,7 @@ export class NodeLoads {
 }
 
 /** Null without voters. A range that is moving counts at its target. The first voter stands in for a leader that is unknown or leaving. */
-export function pieceOf(usage: RangeUsage, measure: LoadMeasure): Piece | null {
+export function rangeLoadOf(usage: RangeUsage, measure: LoadMeasure): RangeLoad | null {
   const { statistics } = usage.range
   const { voters, learners } = futureMembers(usage.range)
   const leader = voters.find((id) => id === usage.leader) ?? voters[0]
