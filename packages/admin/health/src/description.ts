@@ -29,7 +29,7 @@ export interface RecoveryClient {
     readonly timeoutMs?: number
   }): Promise<ClusterDescription>
   recover(options: RecoverOptions): Promise<v1.RangeDescriptor.$Properties>
-  recreate?(options: {
+  recreate(options: {
     readonly address: string
     readonly epoch: string
     readonly spans: readonly Boundary[]
@@ -37,5 +37,5 @@ export interface RecoveryClient {
     readonly live: readonly string[]
     readonly timeoutMs?: number
   }): Promise<string[]>
-  discardReplica?(options: { readonly address: string; readonly rangeId: string }): Promise<boolean>
+  discardReplica(options: { readonly address: string; readonly rangeId: string }): Promise<boolean>
 }

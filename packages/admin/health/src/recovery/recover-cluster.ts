@@ -192,7 +192,7 @@ class ServiceRecovery {
     const abandoned = this.plan.abandoned.filter(({ store, range }) => leftovers.has(`${store} ${range}`))
     // A leftover does no harm, and the next recovery tries again.
     await inParallel(abandoned, RECOVERY_CONCURRENCY, async ({ store, range }) =>
-      client.discardReplica?.({ rangeId: range, address: this.#addressOf(store) }).catch(() => {}),
+      client.discardReplica({ rangeId: range, address: this.#addressOf(store) }).catch(() => {}),
     )
   }
 
@@ -261,7 +261,6 @@ class ServiceRecovery {
       const refusal = this.recreationRefusal()
       if (refusal) throw refusal
       if (spans.length === 0) return false
-      if (!client.recreate) throw new KvError('Unimplemented', 'this client cannot re-create keys')
       await client.recreate({
         address: creator?.address ?? '',
         epoch: this.#epoch ?? '',
