@@ -10,7 +10,7 @@ const DOMAINS_MAX = 10
 export function brokenLinksOf(stores: readonly v1.StoreDescriptor.$Properties[]): BrokenLinks {
   const reachable = new Set(stores.map(({ id }) => id))
   const broken = new Map<string, Set<string>>()
-  const add = (from: string, to: string): void => void broken.set(from, (broken.get(from) ?? new Set<string>()).add(to))
+  const add = (from: string, to: string): void => void broken.getOrInsertComputed(from, () => new Set()).add(to)
   for (const { id, disconnected } of stores) {
     for (const peer of disconnected ?? []) {
       if (!id || !reachable.has(peer)) continue

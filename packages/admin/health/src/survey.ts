@@ -161,7 +161,7 @@ function replicasByRange(stores: readonly Store[], counts: (replica: Replica) =>
   for (const store of stores) {
     for (const replica of (store.ranges ?? []).filter(counts)) {
       const id = replica.id ?? ''
-      byRange.set(id, (byRange.get(id) ?? new Map<string, Replica>()).set(store.id ?? '', replica))
+      byRange.getOrInsertComputed(id, () => new Map()).set(store.id ?? '', replica)
     }
   }
   return byRange

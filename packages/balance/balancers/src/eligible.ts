@@ -82,8 +82,7 @@ function inDebt(store: StoreDescriptor, { landscape: { stores } }: StoreView): P
 const poorlyLinkedIn = new WeakMap<Landscape, ReadonlySet<string>>()
 
 function slowLinks({ id, node }: StoreDescriptor, { landscape }: StoreView): Problem | null {
-  const poor = poorlyLinkedIn.get(landscape) ?? poorlyLinked(landscape.stores)
-  poorlyLinkedIn.set(landscape, poor)
+  const poor = poorlyLinkedIn.getOrInsertComputed(landscape, () => poorlyLinked(landscape.stores))
   return poor.has(id) ? { rule: 'slowLinks', reason: `${node} has a slow link to most nodes` } : null
 }
 
@@ -205,8 +204,10 @@ const replicasOf = new WeakMap<StoreDescriptor, ReadonlyMap<RangeId, RangeDescri
 
 /** What keeps the range's voter on a live store from committing promptly, if anything. */
 export function impairmentOf(range: RangeDescriptor, store: StoreDescriptor): Impairment | null {
-  const replicas = replicasOf.get(store) ?? new Map(store.ranges.map((replica) => [replica.id, replica]))
-  replicasOf.set(store, replicas)
+  const replicas = replicasOf.getOrInsertComputed(
+    store,
+    () => new Map(store.ranges.map((replica) => [replica.id, replica])),
+  )
   // Gossip may not have brought the descriptor of a new replica yet.
   return voterImpairment(store, replicas.get(range.id) ?? { applyLagMs: 0 }, range)
 }

@@ -23,8 +23,7 @@ export function reportedStates(name: string, reported: Iterable<Reported>): Map<
     const store = parseStoreId(key.slice(slash + 1))
     if (!live || store === undefined || key.slice(0, slash) !== name) continue
     for (const [className, state] of parse(text)) {
-      const ofClass = states.get(className) ?? new Map<StoreId, BalancerState>()
-      states.set(className, ofClass)
+      const ofClass = states.getOrInsertComputed(className, () => new Map())
       const known = ofClass.get(store)
       if (known === undefined || state.hlc > known.hlc) ofClass.set(store, state)
     }

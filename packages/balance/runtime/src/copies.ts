@@ -96,8 +96,8 @@ const held = new WeakMap<StoreDescriptor, ReadonlySet<RangeId>>()
 
 /** An empty replica knows no voters. */
 function heldBy(store: StoreDescriptor): ReadonlySet<RangeId> {
-  const ranges =
-    held.get(store) ?? new Set(store.ranges.flatMap(({ id, config }) => (config.voters.length > 0 ? id : [])))
-  held.set(store, ranges)
-  return ranges
+  return held.getOrInsertComputed(
+    store,
+    () => new Set(store.ranges.flatMap(({ id, config }) => (config.voters.length > 0 ? id : []))),
+  )
 }

@@ -12,8 +12,7 @@ export class FailedReplicas {
 
   failed(range: RangeId, stores: readonly StoreId[], nowMs: number): void {
     if (stores.length === 0) return
-    const failedMs = this.#failedMs.get(range) ?? new Map<StoreId, number>()
-    this.#failedMs.set(range, failedMs)
+    const failedMs = this.#failedMs.getOrInsertComputed(range, () => new Map())
     for (const store of stores) {
       failedMs.delete(store)
       failedMs.set(store, nowMs)

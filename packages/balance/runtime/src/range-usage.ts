@@ -53,9 +53,7 @@ const cache = new WeakMap<Landscape, ReadonlyMap<RangeId, RangeUsage>>()
 
 /** In key order, including ranges without a leader. */
 export function rangeUsage(landscape: Landscape): ReadonlyMap<RangeId, Readonly<RangeUsage>> {
-  const usage = cache.get(landscape) ?? collect(landscape)
-  cache.set(landscape, usage)
-  return usage
+  return cache.getOrInsertComputed(landscape, collect)
 }
 
 /** Keys per second. A hint that only asks for a split has no rate. */

@@ -4,7 +4,7 @@
  * The node calls `changed` to republish its descriptors, and receives `onChange` when membership or the landscape
  * changes. Data consistency never depends on gossip.
  */
-import { type HostId, KvError, type Log, sharedTimes, withResolvers, WorkThrottle } from '@base-kv/base'
+import { type HostId, KvError, type Log, sharedTimes, WorkThrottle } from '@base-kv/base'
 import { HybridClock } from '@base-kv/hlc'
 import { isRefusal, openChannel, type ServiceTable } from '@base-kv/rpc'
 import type { Member } from '@base-kv/swim'
@@ -56,7 +56,7 @@ export class Overlay {
   readonly #seeds: SeedNames
   readonly #firstRanges: FirstRanges | undefined
   /** Resolves once persisted overrides and bootstrap state are loaded. */
-  readonly #loaded = withResolvers()
+  readonly #loaded = Promise.withResolvers<void>()
   #datagrams: Datagrams | undefined
   #cancelTick: () => void = () => {}
   #seedAddresses: readonly string[] = []

@@ -296,9 +296,7 @@ export class BoundaryRelief {
   }
 
   #at(measure: LoadMeasure): NodeLoads {
-    const loads = this.#loads.get(measure) ?? new NodeLoads(this.#view, measure)
-    this.#loads.set(measure, loads)
-    return loads
+    return this.#loads.getOrInsertComputed(measure, () => new NodeLoads(this.#view, measure))
   }
 }
 

@@ -36,16 +36,15 @@ const speedsIn = new WeakMap<Landscape, Weights | undefined>()
  * The speed of each store as a multiple of the slowest one's.
  * @returns undefined if they are about equal
  */
-export function speedWeights(landscape: Landscape): Weights | undefined {
-  if (speedsIn.has(landscape)) return speedsIn.get(landscape)
-  const { stores } = landscape
+export const speedWeights = (landscape: Landscape): Weights | undefined =>
+  speedsIn.getOrInsertComputed(landscape, weighSpeeds)
+
+function weighSpeeds({ stores }: Landscape): Weights | undefined {
   const measured = stores.flatMap(({ statistics }) => statistics['cpu.speed'] || []).sort((a, b) => a - b)
   // A node that has just started has not measured its processor yet.
   const usual = measured[measured.length >> 1] ?? 1
   const speeds = new Map(stores.map((one) => [one.id, coreShareOf(one) * (one.statistics['cpu.speed'] || usual)]))
-  const weights = inClasses(speeds, SAME_SPEED_FACTOR)
-  speedsIn.set(landscape, weights)
-  return weights
+  return inClasses(speeds, SAME_SPEED_FACTOR)
 }
 
 /** Each value as a multiple of the least, where those within `factor` of a lower one count as that. Undefined if all do. */
