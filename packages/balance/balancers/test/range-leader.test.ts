@@ -14,6 +14,7 @@ const busy = (requests: number) => ({
     writes: requests,
     bytes: requests,
     keys: 100,
+    rate: requests / 5,
   },
   splitKey: null,
 })

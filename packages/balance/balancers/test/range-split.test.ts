@@ -65,7 +65,7 @@ describe('range split balancer', () => {
   test('a large range is split only if a size limit is set', () => {
     const large = (model: ModelCluster) => {
       model.range(2).hints = [hot({ ioDensity: 1 })]
-      model.range(2).size = 2_000_000
+      Object.assign(model.range(2), { size: 2_000_000, middleKey: '000001x' })
     }
     expect(split(large)).toEqual([])
     expect(split(large, { maxSizePerRange: 1_000_000 })).toHaveLength(1)

@@ -95,8 +95,10 @@ export class ScriptedCluster {
 
   /** The nodes start when time first advances. */
   #running(): ModelNodes {
-    const { service = 'kv.store', gossip = '500', copy = '1000' } = this.#options
-    const { balancers } = configure(registry, service, { named: null })
+    const { service = 'kv.store', gossip = '500', copy = '1000', coldForMs } = this.#options
+    const balancers = configure(registry, service, { named: null }).balancers.map((one) =>
+      coldForMs && one.factory.shortName === 'range-merge' ? { ...one, rules: { coldForMs: Number(coldForMs) } } : one,
+    )
     this.#nodes ??= new ModelNodes(
       this.#model,
       { balancers, gossipMs: Number(gossip), copyMs: Number(copy) },

@@ -35,6 +35,8 @@ function start(ranges: number, custom?: (time: VirtualTime) => BalancerFactory) 
   model.addRanges(ranges, (i) => [0, 1, 2].map((n) => ((i + n) % 3) + 1))
   const registry = new FactoryRegistry([...builtInFactories(2), ...(custom ? [custom(time)] : [])])
   const registers = new Map<string, string>(custom ? [['b/kv.store/d/home', 'false']] : [])
+  // The ranges are empty, so a projection would merge them.
+  registers.set(`b/kv.store/d/${className('RangeMerge')}`, 'true')
   const reported = new Map<string, string>()
   const executed: Command[] = []
   const control: NodeBalancers = new NodeBalancers(

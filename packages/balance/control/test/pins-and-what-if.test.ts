@@ -67,6 +67,9 @@ describe('what-if', () => {
     throw new Error('must not be called')
   }
 
+  const MERGE = 'org.apache.bifromq.kv.store.balance.RangeMergeBalancerFactory'
+
+  /** The small ranges of a model stay separate unless `overrides` names the balancer that would merge them. */
   async function whatIf(scenario: Scenario, overrides = new Map(), model = cluster()) {
     const registry = new FactoryRegistry([...builtInFactories(2), customFactory('mine', { make: forbidden })])
     const stores = [{ name: KV, id: model.describe(1).id, ...configure(registry, KV, { named: null }) }]
@@ -87,7 +90,10 @@ describe('what-if', () => {
     control.landscape(KV, model.landscape())
     const inspector = control.inspect(KV)!
     const before = inspector.why()
-    const projection = await inspector.whatIf(scenario, overrides)
+    const projection = await inspector.whatIf(
+      scenario,
+      new Map([[MERGE, { disable: model.ranges.length > 1, rules: {} }], ...overrides]),
+    )
     expect(inspector.why()).toEqual(before)
     return projection as Projection
   }
@@ -218,8 +224,10 @@ describe('what-if', () => {
 
   test('merges that wait for ranges to stay cold are included', async () => {
     const model = cluster()
-    for (const range of model.ranges) Object.assign(range, { size: 1e6 })
-    expect((await whatIf({}, new Map(), model)).after.ranges.map(({ bytes }) => bytes)).toEqual([12e6])
+    for (const range of model.ranges) range.size = 1e6
+    expect((await whatIf({}, new Map([[MERGE, { rules: {} }]]), model)).after.ranges.map(({ bytes }) => bytes)).toEqual(
+      [12e6],
+    )
   })
 
   test('CPU usage follows the load, but saturated nodes stay busy and cause a warning', async () => {
