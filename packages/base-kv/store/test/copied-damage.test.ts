@@ -29,7 +29,7 @@ type Started = readonly [cluster: StoreCluster, a: StoreNode, b: StoreNode, c: S
 
 /** Three replicas that have been together from the start, and hold `KEY`. */
 async function start(options: StoreClusterOptions = {}): Promise<Started> {
-  const cluster = await startStores(3, { mayDiverge: true, ...options })
+  const cluster = await startStores(3, { mayDiverge: true, leaderSendsSnapshots: true, ...options })
   await put(cluster, KEY, 'v')
   await converged(cluster)
   return [cluster, ...cluster.nodes] as unknown as Started

@@ -205,7 +205,7 @@ describe('while a follower sends', () => {
     if (change === 'merge') await splitAt(c, 'z')
     await converged(c, nodes('abc'))
     const { id } = late!.rangeAt('a')
-    c.filter = ({ to, message }) => to !== late || rangeIdFromBytes(message.range) !== id
+    c.filter = ({ to, message }) => to !== late || message.range.length === 0 || rangeIdFromBytes(message.range) !== id
     await until('the log is compacted', async () => {
       await fill(c, 20, 'missed')
       return (await c.leaderOf('')).range.describe().snapshotIndex > late!.storage.log.lastIndex(id)

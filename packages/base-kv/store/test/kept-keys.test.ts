@@ -272,7 +272,7 @@ describe('a follower that logged a split without applying it', () => {
 
   test('applies it when a later membership change proves it', async () => {
     const { c, leader, other, late, left } = await start()
-    const added = await c.add().start()
+    const added = await c.addKnown()
     await late.stop()
     // Only the leader flushes the split, so the right half commits nothing.
     const hold = other.disk.hold('data')

@@ -112,7 +112,7 @@ describe('members', () => {
   test('a new replica that never responds does not block writes', async () => {
     const c = await startStores(1)
     const [node] = c.nodes as [StoreNode]
-    const dead = await c.add().start()
+    const dead = await c.addKnown()
     await dead.stop()
     const changing = node.range.admin.changeReplicas({ voters: ids([node, dead]), learners: [] })
     await until('it is a learner', () => node.range.describe().config.learners.length === 1)

@@ -128,7 +128,7 @@ describe('a merge is refused', () => {
     await splitAt(c, 'm')
     const { node, range: left } = await c.leaderOf('a')
     const { range: right } = await c.leaderOf('z')
-    const learner = await c.add().start()
+    const learner = await c.addKnown()
     let held = true
     c.filter = ({ to }) => !(held && to === learner)
     const voters = ids(c.nodes)

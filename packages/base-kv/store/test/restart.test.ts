@@ -59,7 +59,7 @@ test('the right half survives when the left one tries to remove the only voter b
 
 test('a leader sends no snapshot that contains a split which it has not flushed', async () => {
   const c = await startStores(1)
-  const [voter, learner] = [c.nodes[0]!, await c.add().start()]
+  const [voter, learner] = [c.nodes[0]!, await c.addKnown()]
   c.isolate(learner)
   await changeReplicas(c, [voter], [learner])
   await voter.storage.data.flushNow()
@@ -75,14 +75,14 @@ test('a leader sends no snapshot that contains a split which it has not flushed'
 
 test('a new member gets no snapshot from before a merge that it could not replay', async () => {
   const storage = { flushBytesSoft: 1_000, flushBytesMax: 4_000 }
-  const c = await startStores(3, { storage })
+  const c = await startStores(3, { storage, leaderSendsSnapshots: true })
   const voters = [...c.nodes]
   await splitAt(c, 'm')
   await put(c, 'z', '1')
   await until('all have flushed the split', () =>
     voters.every((node) => (node.rangeAt('z')?.describe().flushed ?? 0) > 1),
   )
-  const [fast, slow, joiner] = [voters[0]!, voters[1]!, await c.add().start()]
+  const [fast, slow, joiner] = [voters[0]!, voters[1]!, await c.addKnown()]
   for (const key of ['a', 'z']) await lead(c, key, fast)
   {
     // With its write buffer full, the slow store logs entries but does not apply them.

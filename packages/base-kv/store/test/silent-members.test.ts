@@ -23,7 +23,7 @@ test('a new member that crashes during its snapshot blocks other changes for onl
   const c = await startStores(3)
   const before = [...c.nodes]
   const leader = await c.leader()
-  const fresh = await c.add().start()
+  const fresh = await c.addKnown()
   c.onChunk = () => new Promise(() => {})
   const adding = leader.run(() => leader.range.admin.changeReplicas({ voters: ids(c.nodes), learners: [] }))
   await until('the new member pulls a snapshot', () => c.pulls > 0)

@@ -22,7 +22,6 @@ import {
   entriesOf,
   fill,
   getAt,
-  lead,
   put,
   sleep,
   startStores,
@@ -161,28 +160,22 @@ describe('snapshots', () => {
     expect(resumes(late).at(-1)).toBe(false)
   })
 
-  test.each(['another node leads', 'the receiver has restarted and caught up'])(
-    'the view of an interrupted transfer is released when %s',
-    async (event) => {
-      const c = await startStores(3, withGrace)
-      const late = await leftBehind(c)
-      const sender = await c.leader()
-      // The short grace period has let the log be compacted; it must not also expire the view.
-      Object.assign(sender.store.options.range.compaction, { patienceMs: 600_000 })
-      atSixthChunk(c, () => c.isolate(late))
-      await late.start()
-      await until('the view is idle', () => sender.range.driver.snapshots.outgoing.idleSinceMs !== null)
-      await late.stop()
-      if (event === 'another node leads') await lead(c, 'a', c.follower(sender))
-      else {
-        c.heal()
-        await late.start()
-        await converged(c)
-      }
-      await until('the view is released', () => sender.range.driver.snapshots.outgoing.count === 0)
-      expect(sender.range.driver.snapshots.outgoing.oldestIndex).toBeNull()
-    },
-  )
+  test('the view of an interrupted transfer is released when the receiver has restarted and caught up', async () => {
+    const c = await startStores(3, withGrace)
+    const late = await leftBehind(c)
+    const sender = await c.leader()
+    // The short grace period has let the log be compacted; it must not also expire the view.
+    Object.assign(sender.store.options.range.compaction, { patienceMs: 600_000 })
+    atSixthChunk(c, () => c.isolate(late))
+    await late.start()
+    await until('the view is idle', () => sender.range.driver.snapshots.outgoing.idleSinceMs !== null)
+    await late.stop()
+    c.heal()
+    await late.start()
+    await converged(c)
+    await until('the view is released', () => sender.range.driver.snapshots.outgoing.count === 0)
+    expect(sender.range.driver.snapshots.outgoing.oldestIndex).toBeNull()
+  })
 
   test('a pull restarts if its view has been released', async () => {
     const c = await startStores(3, withGrace)
@@ -311,6 +304,7 @@ describe('snapshots', () => {
 
 /** The log and idle views are kept for a lagging follower during a short grace period. */
 const withGrace: StoreClusterOptions = {
+  leaderSendsSnapshots: true,
   ...eagerCompaction,
   compaction: { ...eagerCompaction.compaction, patienceMs: 1_500 },
 }

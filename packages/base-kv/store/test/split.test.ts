@@ -111,7 +111,7 @@ describe('a split is refused', () => {
     const { node, range } = await c.leaderOf('a')
     const follower = c.follower(node).rangeAt('a')!
     await expect(follower.admin.split(bytes('m'))).rejects.toMatchObject({ code: 'TryLater' })
-    const learner = await c.add().start()
+    const learner = await c.addKnown()
     let held = true
     c.filter = ({ to }) => !(held && to === learner)
     const changed = range.admin.changeReplicas({ voters: ids(c.nodes), learners: [] })

@@ -252,8 +252,8 @@ export class Membership {
     if (waiting === undefined) return true
     if (this.#context.nowMs() < deadlineMs) return false
     throw new NewReplicaFailed(
-      `${storeLabel(waiting, this.#context.host.nodeOf(waiting))} is unreachable, or its release is too old for this upgraded cluster`,
-      'check that the node is running the current release',
+      `${storeLabel(waiting, this.#context.host.nodeOf(waiting))} is unreachable, or does not support the cluster's feature level`,
+      'check that the node is running, with the same version as the others',
     )
   }
 

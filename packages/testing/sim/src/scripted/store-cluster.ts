@@ -6,7 +6,7 @@ import { defaultRaftOptions, type RaftOptions } from '@base-kv/raft'
 import { type CompactionOptions, type Coprocessor, defaultCompactionOptions } from '@base-kv/range'
 import { defaultGatewayOptions } from '@base-kv/server'
 import type { Storage, StorageDeps, StorageOptions } from '@base-kv/storage'
-import type { StoreDeps, StoreOptions, StoreTransport } from '@base-kv/store'
+import type { PeerStatuses, StoreDeps, StoreOptions, StoreTransport } from '@base-kv/store'
 import { until } from '@base-kv/test-kit'
 import type { Process, Served } from '../stores/machine.ts'
 import { openStore } from '../stores/open-store.ts'
@@ -24,6 +24,8 @@ export interface StoreClusterOptions extends SimClusterOptions {
   readonly compaction?: Partial<CompactionOptions>
   readonly storage?: Partial<StorageOptions>
   readonly replicaCheckMs?: number
+  /** By default, a leader prefers a follower as the source. */
+  readonly leaderSendsSnapshots?: boolean
   readonly makeCoprocessor?: (node: StoreNode) => Coprocessor
   /** The initial `wrapDeps` of every node. */
   readonly wrapDeps?: StoreNode['wrapDeps']
@@ -37,6 +39,7 @@ const OPTIONS: readonly (keyof StoreClusterOptions)[] = [
   'compaction',
   'storage',
   'replicaCheckMs',
+  'leaderSendsSnapshots',
   'makeCoprocessor',
   'wrapDeps',
   'openStorage',
@@ -54,6 +57,8 @@ export class StoreNode extends SimNode {
   options: Partial<StoreOptions> = {}
   /** The runtime of its latest start, for a script that builds its own `KvCoprocessor`. */
   kv!: KvRuntime
+  /** What its latest process knows of the other stores. */
+  statuses!: PeerStatuses
   wrapDeps: (deps: Pick<StoreDeps, 'clock' | 'timers'>) => Partial<StoreDeps>
 
   constructor(cluster: StoreCluster, name: string) {
@@ -90,6 +95,9 @@ export class StoreNode extends SimNode {
         transport: this.#transport(process),
         makeCoprocessor: () => options.makeCoprocessor?.(this) ?? new KvCoprocessor({ valueBytesMax: 1024 * 1024 }, kv),
         cpuUsage: () => 0.25,
+        // A drained node ranks last as the source of a snapshot.
+        gossipedStores: () =>
+          options.leaderSendsSnapshots ? this.cluster.others(this).map(({ id }) => ({ id, leaving: 'pauses' })) : [],
         ...this.wrapDeps(process),
       },
       gateway: defaultGatewayOptions,
@@ -118,6 +126,7 @@ export class StoreNode extends SimNode {
     const accepts = ({ id }: Process, message: v1.RaftMessage): boolean =>
       cluster.filter({ from: this, to: cluster.nodeOf(id), message })
     const transport = transportOf(process, cluster.stage.world, accepts)
+    this.statuses = transport.statuses
     return {
       ...transport,
       send(to, messages) {
@@ -173,6 +182,13 @@ export class StoreCluster extends SimCluster<StoreNode> {
     this.options = options
     this.connections = new Connections(this.stage.world, this.stage.prng.fork())
     this.connections.begin()
+  }
+
+  /** Starts a further store whose feature level the others know, so that a range can add it while it is unreachable. */
+  async addKnown(): Promise<StoreNode> {
+    const added = await this.add().start()
+    for (const { statuses } of this.running) statuses.of(added.id).level = added.store.level
+    return added
   }
 
   nodeOf(store: StoreId): StoreNode {
