@@ -101,20 +101,12 @@ export class BackupNodes {
   }
 
   async #askPlan(endpoint: string): Promise<v1.BackupPlanReply> {
-    try {
-      const reply = await this.#dial(endpoint).unary(backupPath('Plan'), new Uint8Array(0), {
-        deadlineMs: PLAN_TIMEOUT_MS,
-      })
-      const plan = v1.BackupPlanReply.decode(reply)
-      this.#endpointOf.set(plan.address, endpoint)
-      return plan
-    } catch (cause) {
-      if (toKvError(cause).code !== 'Unimplemented') throw cause
-      throw new KvError('Unimplemented', `the node at ${endpoint} runs a release without backup`, {
-        hint: 'run this release on every node',
-        cause,
-      })
-    }
+    const reply = await this.#dial(endpoint).unary(backupPath('Plan'), new Uint8Array(0), {
+      deadlineMs: PLAN_TIMEOUT_MS,
+    })
+    const plan = v1.BackupPlanReply.decode(reply)
+    this.#endpointOf.set(plan.address, endpoint)
+    return plan
   }
 
   #dial(endpoint: string): RpcChannel {

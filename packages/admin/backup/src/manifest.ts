@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { KvError, parseRangeId, type RangeId } from '@base-kv/base'
 import { durableFile } from '@base-kv/storage'
 
-/** Format 2 is a backup that lacks data. An earlier release must refuse it, because it could not say so. */
+/** Format 2 is a backup that lacks data. */
 const FORMAT = 2
 const FORMAT_COMPLETE = 1
 const MANIFEST_FILE = 'manifest.json'

@@ -11,7 +11,7 @@ import {
   type StoreId,
   term,
 } from '@base-kv/base'
-import { FIRST_LEVEL } from '@base-kv/landscape'
+import { SERVING_LEVEL } from '@base-kv/landscape'
 import { initialConfig } from '@base-kv/raft'
 import {
   decodeState,
@@ -59,8 +59,6 @@ interface ServiceOptions {
 interface RestoreOptions extends ServiceOptions {
   readonly directory: string
   readonly ranges: readonly RangeEntry[]
-  /** The feature level of a service that has no range in the backup. */
-  readonly level?: number
   readonly progress: Progress
 }
 
@@ -78,12 +76,12 @@ interface RestoredRange {
  * @throws KvError
  */
 export async function restoreStore(storage: Storage, options: RestoreOptions): Promise<void> {
-  const { directory, ranges, progress, level = FIRST_LEVEL } = options
+  const { directory, ranges, progress } = options
   const restore = new StoreRestore(storage, options)
   const voters = [storage.identity.store]
   for (const entry of ranges)
     for await (const part of readRangeFile(directory, entry, progress)) await restore.add(entry.id, voters, part)
-  await restore.finish({ voters, level })
+  await restore.finish({ voters, level: SERVING_LEVEL })
 }
 
 /** The service's records among pairs of a `local` key space. They are copies, because each would keep its whole chunk in memory. */
@@ -103,9 +101,9 @@ export class StoreRestore {
     this.#options = options
   }
 
-  /** The highest feature level among the ranges so far. */
+  /** The highest feature level among the ranges so far, and at least the serving level. */
   get level(): number {
-    return [...this.#ranges.values()].reduce((level, { state }) => Math.max(level, state.level), FIRST_LEVEL)
+    return [...this.#ranges.values()].reduce((level, { state }) => Math.max(level, state.level), SERVING_LEVEL)
   }
 
   /**
@@ -184,7 +182,9 @@ export class StoreRestore {
       merge: null,
       repair: null,
       replicasDiffer: false,
-      floor: saved.level > FIRST_LEVEL ? Math.max(saved.floor, floor) : saved.floor,
+      // A backup has no log that would have to be applied at its own level.
+      level: Math.max(saved.level, SERVING_LEVEL),
+      floor: Math.max(saved.floor, floor),
     })
     const record = { boundary: saved.boundary, applied: START, state }
     await storage.install(id, { snapshot: { ...START, config }, load, record })

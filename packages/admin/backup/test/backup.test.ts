@@ -22,11 +22,11 @@ const ADDRESS = 'node:1'
 const quiet = () => {}
 
 /** One store with one key, its backup service, and a backup of it in `good`. */
-async function start() {
+async function start(options: { level?: number } = {}) {
   stopTimeDuringFileIo()
   const root = mkdtempSync(join(tmpdir(), 'base-kv-backup-'))
   currentSimulation().defer(() => rmSync(root, { recursive: true }))
-  const cluster = await startStores(1)
+  const cluster = await startStores(1, options)
   const node = await cluster.leader()
   await put(cluster, 'key', 'value')
   const services = ['kv.store']
@@ -60,8 +60,8 @@ async function start() {
   return { root, good, node, services, dueChecks, passSeconds, connect, create }
 }
 
-test('a level 1 backup is restored at level 1, in a new epoch and with an empty request table', async () => {
-  const { good } = await start()
+test('a level 1 backup is restored at the serving level, in a new epoch and with an empty request table', async () => {
+  const { good } = await start({ level: 1 })
   const target = await startEmptyStores(1)
   const node = target.nodes[0]!
   const { ranges } = await verifyBackup(good, quiet)
@@ -71,8 +71,9 @@ test('a level 1 backup is restored at level 1, in a new epoch and with an empty 
   node.crash()
   await node.start()
   expect(await get(target, 'key')).toBe('value')
-  expect(node.described).toMatchObject({ id: '7_0', level: 1, requestPosition: 5_000 })
-  expect(node.store.level).toBe(1)
+  expect(node.described).toMatchObject({ id: '7_0', level: 5, requestPosition: 5_000 })
+  // The restore has raised it. An upgrade would take the floor from the clock.
+  expect(node.range.floor).toBe(5_000)
 })
 
 test.each(['000000.range', 'manifest.json'])('any changed byte, truncation or loss of %s is detected', async (name) => {

@@ -1,5 +1,4 @@
 /** Inspecting and raising the cluster's feature level. */
-import { Type } from '@sinclair/typebox'
 import { KvError } from '@base-kv/base'
 import { FIRST_LEVEL, LATEST_LEVEL, type UpgradeStatus, upgradeStatus } from '@base-kv/landscape'
 import type { AdminNode } from './admin-node.ts'
@@ -13,15 +12,15 @@ const status = named(
   'UpgradeStatus',
   record({
     targetLevel: integer('The requested feature level, or the highest that every running node supports'),
-    currentLevel: Type.Optional(integer('Lowest feature level of the ranges that have a leader')),
-    latestLevel: Type.Optional(integer('Highest feature level that the answering node supports')),
+    currentLevel: integer('Lowest feature level of the ranges that have a leader'),
+    latestLevel: integer('Highest feature level that the answering node supports'),
     started: flag('Every service has begun to enable the target level, so a rollback is no longer possible'),
     done: flag('Every range is at the target level'),
-    canStart: Type.Optional(flag('Nothing blocks the upgrade, except in unavailable services')),
+    canStart: flag('Nothing blocks the upgrade, except in unavailable services'),
     outdatedNodes: listOf(text('Name of a node whose release does not support the target level')),
     blockers: listOf(text('Why the upgrade cannot start or finish now')),
-    nextSteps: Type.Optional(listOf(text('What to do about the blockers'))),
-    warnings: Type.Optional(listOf(text('What the upgrade leaves out without being blocked by it'))),
+    nextSteps: listOf(text('What to do about the blockers')),
+    warnings: listOf(text('What the upgrade leaves out without being blocked by it')),
     services: listOf(
       named(
         'ServiceUpgrade',
@@ -29,7 +28,7 @@ const status = named(
           name: text('Service name'),
           ranges: integer('Ranges that have a leader'),
           upgradedRanges: integer('Ranges at the target level'),
-          unavailable: Type.Optional(flag('Some keys have no leader')),
+          unavailable: flag('Some keys have no leader'),
         }),
       ),
     ),
@@ -59,7 +58,7 @@ export const upgradeEndpoints = [
       if (!before.canStart) {
         const verb = before.started ? 'finish the upgrade' : 'upgrade'
         throw new KvError('TryLater', `cannot ${verb}: ${before.blockers.join('; ')}`, {
-          hint: (before.nextSteps ?? []).join('; '),
+          hint: before.nextSteps.join('; '),
         })
       }
       if (!before.started) await confirmMajority(node)

@@ -1,9 +1,24 @@
 /** Which feature level a cluster has, as nodes of two releases bootstrap it, join it and are upgraded. */
 import { describe, expect } from '@jest/globals'
-import { LATEST_LEVEL } from '@base-kv/landscape'
-import { ClientLoad, noBalancers, NodeCluster, sleep, startNodes, test, text } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit'
-import { levelsOf, ok, reaches, replaceRelease, run, startAtLevel } from './upgrade-cluster.ts'
+import type { NodeCluster } from '@base-kv/sim/nodes'
+import {
+  ClientLoad,
+  LATEST_LEVEL,
+  levelsOf,
+  noBalancers,
+  ok,
+  reaches,
+  replaceRelease,
+  run,
+  SERVING_LEVEL,
+  sleep,
+  startAtLevel,
+  startNodes,
+  startSupporting,
+  test,
+  text,
+  until,
+} from './upgrade-cluster.ts'
 
 describe('without `cluster upgrade`', () => {
   test('a cluster of new nodes serves at the latest level from the start', async () => {
@@ -11,39 +26,40 @@ describe('without `cluster upgrade`', () => {
     expect((await c.leader()).range.level).toBe(LATEST_LEVEL)
   })
 
-  test.each([0, 2, 4])('a new cluster of five starts at level 2 if node %i supports no more', async (old) => {
-    const c = new NodeCluster(5)
-    c.nodes[old]!.supportedLevel = 2
-    await Promise.all(c.nodes.map((node) => node.start()))
+  test.each([0, 4])('a new cluster of five starts at the serving level if node %i supports no more', async (old) => {
+    const c = await startSupporting(Array(5).fill(LATEST_LEVEL).with(old, SERVING_LEVEL))
     await c.client.put('a', '1', { ttlMs: 60_000 })
     await sleep(5_000)
-    expect(levelsOf(c)).toEqual([2])
+    expect(levelsOf(c)).toEqual([SERVING_LEVEL])
   })
 
-  test('a node that joins a level 2 cluster follows to level 2, and receives replicas', async () => {
-    const c = await startAtLevel(2, 2)
+  test('a node that joins a cluster keeps its level, and receives replicas', async () => {
+    const c = await startAtLevel(SERVING_LEVEL, 2)
     const joiner = await c.add().start()
     await until('the new node has a replica', () => joiner.rangeAt('')?.confirmed)
     const empty = await c.add().start()
     await sleep(5_000)
-    expect([empty.store.level, levelsOf(c)]).toEqual([2, [2]])
+    expect([empty.store.level, levelsOf(c)]).toEqual([SERVING_LEVEL, [SERVING_LEVEL]])
   })
 
-  test.each([1, 2, LATEST_LEVEL])('a service that is added to a level %i cluster gets that level', async (level) => {
-    // The checkers would take the new node's store for one of kv.store.
-    const c = await startAtLevel(level, 3, { mayDiverge: true })
-    const added = c.add()
-    added.settings = { stores: ['retain.store'], 'bootstrap.expect': 1 }
-    await added.start()
-    await until('retain.store serves', () => added.store.epoch?.confirmed)
-    await sleep(5_000)
-    expect(levelsOf(c)).toEqual([level])
-  })
+  test.each([SERVING_LEVEL, LATEST_LEVEL])(
+    'a service that is added to a level %i cluster gets that level',
+    async (level) => {
+      // The checkers would take the new node's store for one of kv.store.
+      const c = await startAtLevel(level, 3, { mayDiverge: true })
+      const added = c.add()
+      added.settings = { stores: ['retain.store'], 'bootstrap.expect': 1 }
+      await added.start()
+      await until('retain.store serves', () => added.store.epoch?.confirmed)
+      await sleep(5_000)
+      expect(levelsOf(c)).toEqual([level])
+    },
+  )
 
   test('an old node in a cluster of the latest level gets no replicas, delays no repair, and is reported', async () => {
     const c = await startNodes(3)
     const old = c.add()
-    old.supportedLevel = 2
+    old.supportedLevel = SERVING_LEVEL
     await old.start()
     await sleep(5_000)
     expect(await ok(c, 'status')).toContain(
@@ -59,10 +75,10 @@ describe('without `cluster upgrade`', () => {
     const spare = await c.add().start()
     await until('the spare node has all ranges', () => ['a', 'h', 'n', 'x'].every((key) => spare.rangeAt(key)), 600_000)
     expect([old.up, old.hasRange]).toEqual([true, false])
-    expect(c.nodes.filter((node) => node.logged('its release is too old'))).toHaveLength(0)
+    expect(c.nodes.filter((node) => node.logged("does not support the cluster's feature level"))).toHaveLength(0)
   })
 
-  test.each([2, LATEST_LEVEL])('recovery keeps level %i', async (level) => {
+  test.each([SERVING_LEVEL, LATEST_LEVEL])('recovery keeps level %i', async (level) => {
     const c = await startAtLevel(level, 3)
     for (const name of ['n2', 'n3']) c.named(name).crash()
     await sleep(10_000)
@@ -70,7 +86,7 @@ describe('without `cluster upgrade`', () => {
     expect(levelsOf(c)).toEqual([level])
   })
 
-  test.each([2, LATEST_LEVEL])(
+  test.each([SERVING_LEVEL, LATEST_LEVEL])(
     'when every range is lost, a new node re-creates the keys at level %i',
     async (level) => {
       const c = await startAtLevel(level, 3, { settings: noBalancers })
@@ -100,7 +116,7 @@ describe('a node that has reached the latest level elsewhere', () => {
     const c = await startAtLevel(level, 3, { mayDiverge: true })
     const n4 = c.add()
     n4.settings = { stores: ['inbox.store'], ...ALONE }
-    n4.supportedLevel = wasUpgraded ? 2 : LATEST_LEVEL
+    n4.supportedLevel = wasUpgraded ? SERVING_LEVEL : LATEST_LEVEL
     await n4.start()
     await until('inbox.store serves', () => n4.store.epoch?.confirmed)
     if (wasUpgraded) {
@@ -116,10 +132,9 @@ describe('a node that has reached the latest level elsewhere', () => {
   }
 
   test.each([
-    { level: 1, stores: ['inbox.store'], wasUpgraded: false },
-    { level: 2, stores: ['inbox.store'], wasUpgraded: false },
-    { level: 2, stores: ['inbox.store'], wasUpgraded: true },
-    { level: 2, stores: ['inbox.store', 'kv.store'], wasUpgraded: false },
+    { level: SERVING_LEVEL, stores: ['inbox.store'], wasUpgraded: false },
+    { level: SERVING_LEVEL, stores: ['inbox.store'], wasUpgraded: true },
+    { level: SERVING_LEVEL, stores: ['inbox.store', 'kv.store'], wasUpgraded: false },
   ])('raises no other service until `cluster upgrade`: %j', async ({ level, stores, wasUpgraded }) => {
     const { c } = await joinAfterBootstrap(level, stores, wasUpgraded)
     expect(levelsIn(c, 'kv.store')).toEqual([level])
@@ -129,22 +144,22 @@ describe('a node that has reached the latest level elsewhere', () => {
   })
 
   test('leaves the other nodes their rollback', async () => {
-    const { c } = await joinAfterBootstrap(2)
-    await replaceRelease(c, [c.named('n1')], 2)
+    const { c } = await joinAfterBootstrap(SERVING_LEVEL)
+    await replaceRelease(c, [c.named('n1')], SERVING_LEVEL)
     expect(await ok(c, 'status')).toMatch(/^healthy/)
   })
 
   test('does not decide the level of a service that is added later', async () => {
-    const { c, n4 } = await joinAfterBootstrap(2)
+    const { c, n4 } = await joinAfterBootstrap(SERVING_LEVEL)
     await n4.stop()
     n4.settings = { stores: ['inbox.store', 'retain.store'], 'bootstrap.expect': 1 }
     await n4.start()
     await until('retain.store serves', () => n4.daemon.stores.get('retain.store')?.epoch?.confirmed)
-    expect(levelsIn(c, 'retain.store')).toEqual([2])
+    expect(levelsIn(c, 'retain.store')).toEqual([SERVING_LEVEL])
   })
 
   test('does not decide the level of a service that is re-created', async () => {
-    const { c } = await joinAfterBootstrap(2)
+    const { c } = await joinAfterBootstrap(SERVING_LEVEL)
     const n5 = c.add()
     n5.settings = { stores: ['retain.store'], 'bootstrap.expect': 1 }
     await n5.start()
@@ -159,20 +174,23 @@ describe('a node that has reached the latest level elsewhere', () => {
     await n6.start()
     await sleep(10_000)
     await ok(c, 'cluster recover --lost n5 --recreate retain.store --accept-data-loss')
-    expect(levelsIn(c, 'retain.store')).toEqual([2])
+    expect(levelsIn(c, 'retain.store')).toEqual([SERVING_LEVEL])
   })
 
   test('joins at the level of the cluster if it crashed before it created its first range', async () => {
-    const c = await startAtLevel(2, 3)
+    const c = await startAtLevel(SERVING_LEVEL, 3)
     const n4 = c.add()
     n4.machine.level = LATEST_LEVEL
     await n4.start()
     await sleep(15_000)
-    expect(levelsOf(c)).toEqual([2])
+    expect(levelsOf(c)).toEqual([SERVING_LEVEL])
   })
 
   test('joins at the level of the cluster after it has abandoned a second cluster', async () => {
-    const c = await startAtLevel(2, 3, { mayDiverge: true, settings: { stores: ['kv.store', 'inbox.store'] } })
+    const c = await startAtLevel(SERVING_LEVEL, 3, {
+      mayDiverge: true,
+      settings: { stores: ['kv.store', 'inbox.store'] },
+    })
     const n1 = c.named('n1')
     await n1.stop()
     n1.disk.wipe()
@@ -187,28 +205,28 @@ describe('a node that has reached the latest level elsewhere', () => {
     )
     c.heal()
     await sleep(30_000)
-    expect([n1.up, levelsOf(c)]).toEqual([true, [2]])
+    expect([n1.up, levelsOf(c)]).toEqual([true, [SERVING_LEVEL]])
   })
 })
 
 describe('`cluster upgrade`', () => {
-  test.each([1, 2])('takes a level %i cluster only as far as its oldest node can go', async (level) => {
-    const c = await startAtLevel(level, 3)
-    await replaceRelease(c, [c.named('n3')], 2)
+  test('takes a cluster only as far as its oldest node can go', async () => {
+    const c = await startAtLevel(SERVING_LEVEL, 3)
+    await replaceRelease(c, [c.named('n3')], SERVING_LEVEL)
     expect(await run(c, 'cluster upgrade')).toMatchObject({
       code: 0,
-      stdout: expect.stringContaining('is at feature level 2'),
+      stdout: expect.stringContaining(`is at feature level ${SERVING_LEVEL}`),
       stderr: expect.stringContaining(`node n3 runs an older release, which lacks feature level ${LATEST_LEVEL}`),
     })
     const refused = await run(c, `cluster upgrade --level ${LATEST_LEVEL}`)
     expect([refused.code === 0, refused.stderr]).toEqual([false, expect.stringContaining('n3 runs an older release')])
-    await reaches(c, 2)
+    await reaches(c, SERVING_LEVEL)
     await replaceRelease(c, [c.named('n3')], LATEST_LEVEL)
     expect(await ok(c, 'cluster upgrade')).toContain(`is at feature level ${LATEST_LEVEL}`)
   })
 
   test('works through a node that holds no replica', async () => {
-    const c = await startAtLevel(2, 3, { settings: noBalancers })
+    const c = await startAtLevel(SERVING_LEVEL, 3, { settings: noBalancers })
     const empty = await c.add().start()
     await sleep(3_000)
     await ok(c, `cluster upgrade --timeout 20s --endpoints ${empty.address}`)
@@ -216,17 +234,17 @@ describe('`cluster upgrade`', () => {
   })
 
   test('stops at --level, never goes back, and rejects other levels', async () => {
-    const c = await startAtLevel(1, 3)
+    const c = await startAtLevel(SERVING_LEVEL, 3)
     for (const level of ['1', LATEST_LEVEL + 1, '2.5', 'x']) {
       expect((await run(c, `cluster upgrade --level ${level}`)).stderr).toContain(
         `give a level from 2 to ${LATEST_LEVEL}`,
       )
     }
     expect(await ok(c, 'cluster upgrade --dry-run')).toContain(`ready to upgrade to feature level ${LATEST_LEVEL}`)
-    expect(levelsOf(c)).toEqual([1])
-    await ok(c, 'cluster upgrade --level 2')
+    expect(levelsOf(c)).toEqual([SERVING_LEVEL])
+    await ok(c, `cluster upgrade --level ${SERVING_LEVEL}`)
     await sleep(5_000)
-    expect(levelsOf(c)).toEqual([2])
+    expect(levelsOf(c)).toEqual([SERVING_LEVEL])
     await ok(c, 'cluster upgrade')
     expect(await run(c, 'cluster upgrade --level 2')).toEqual({
       code: 0,
@@ -235,29 +253,23 @@ describe('`cluster upgrade`', () => {
     })
   })
 
-  test('completes an upgrade that left ranges at levels 1 and 2', async () => {
-    const c = await startAtLevel(1, 3, { settings: noBalancers })
-    const [n1, n3] = [c.named('n1'), c.named('n3')]
-    await c.client.split({ key: 'm' })
-    await c.client.changeReplicas({ rangeId: (await c.leaderOf('a')).range.id, voters: ['n1', 'n2'] })
-    for (const key of ['a', 'x']) await c.client.put(key, 'old')
-    await replaceRelease(c, [n3], 1)
-    await n1.run(() => n1.store.enableLevel(2))
-    await sleep(5_000)
-    expect(['a', 'x'].map((key) => n1.rangeAt(key)?.level)).toEqual([2, 1])
-    await n3.stop()
+  test('a range waits for a learner that lacks the level, also after a crash of its leader', async () => {
+    const c = await startAtLevel(SERVING_LEVEL, 2, { settings: noBalancers })
+    const [n1, n2] = [c.named('n1'), c.named('n2')]
+    await c.client.changeReplicas({ rangeId: n1.range.id, voters: ['n1'], learners: ['n2'] })
+    await replaceRelease(c, [n2], SERVING_LEVEL)
     await n1.run(() => n1.store.enableLevel(LATEST_LEVEL))
+    n1.crash()
+    await n1.start()
     await sleep(5_000)
-    expect(['a', 'x'].map((key) => n1.rangeAt(key)?.level)).toEqual([LATEST_LEVEL, 1])
-    await replaceRelease(c, [n3], LATEST_LEVEL)
-    await ok(c, 'cluster upgrade')
+    await c.client.put('a', 'new')
+    expect([n1.store.level, n1.range.level]).toEqual([LATEST_LEVEL, SERVING_LEVEL])
+    await replaceRelease(c, [n2], LATEST_LEVEL)
     await reaches(c, LATEST_LEVEL)
-    expect((await c.client.getEntry('x'))?.revision).toBe(1)
-    expect((await c.client.txn({ writes: [{ put: { key: 'x', value: 'new' } }] })).revision).toBeGreaterThan(2 ** 40)
   })
 
-  test.each([1, 2])('from level %i, interrupts neither writes nor splits and merges', async (level) => {
-    const c = await startAtLevel(level, 3, { settings: noBalancers })
+  test('interrupts neither writes nor splits and merges', async () => {
+    const c = await startAtLevel(SERVING_LEVEL, 3, { settings: noBalancers })
     const load = new ClientLoad(c.client)
     let isUpgraded = false
     const reshape = async (): Promise<void> => {
@@ -277,8 +289,8 @@ describe('`cluster upgrade`', () => {
     await reaches(c, LATEST_LEVEL)
   })
 
-  test('from level 2, keeps watches, locks, TTLs and transactions across ranges', async () => {
-    const c = await startAtLevel(2, 3, { settings: noBalancers })
+  test('keeps watches, locks, TTLs and transactions across ranges', async () => {
+    const c = await startAtLevel(SERVING_LEVEL, 3, { settings: noBalancers })
     const { client } = c
     await client.split({ key: 'm' })
     const lock = await client.lock('zlock', { ttlMs: 2_000 })

@@ -1,9 +1,21 @@
 /** `base-kv cluster upgrade` in a cluster with a fault: it upgrades, or changes nothing and names a step that works. */
 import { describe, expect } from '@jest/globals'
-import { LATEST_LEVEL } from '@base-kv/landscape'
-import { type ClusterNode, noBalancers, type NodeCluster, sleep, test, text } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit'
-import { levelsOf, ok, reaches, replaceRelease, run, startAtLevel } from './upgrade-cluster.ts'
+import type { ClusterNode, NodeCluster } from '@base-kv/sim/nodes'
+import {
+  LATEST_LEVEL,
+  levelsOf,
+  noBalancers,
+  ok,
+  reaches,
+  replaceRelease,
+  run,
+  SERVING_LEVEL,
+  sleep,
+  startAtLevel,
+  test,
+  text,
+  until,
+} from './upgrade-cluster.ts'
 
 const SEE_STATUS = '`base-kv status` shows how to recover'
 
@@ -17,7 +29,7 @@ async function expectRefusal(c: NodeCluster, line: string, step: string): Promis
   expect(await run(c, `${line} --dry-run`)).toMatchObject({ code: 1, stdout: expect.stringContaining(step) })
   const { code, stderr } = await run(c, line)
   expect([code === 0, stderr]).toEqual([false, expect.stringContaining(step)])
-  expect(levelsOf(c)).toEqual([2])
+  expect(levelsOf(c)).toEqual([SERVING_LEVEL])
 }
 
 /** Runs the preview of a recovery that `status` suggests, and returns all that it prints. */
@@ -32,10 +44,10 @@ async function expectUpgrade(c: NodeCluster, line = 'cluster upgrade'): Promise<
   await reaches(c, LATEST_LEVEL)
 }
 
-/** Level 2, with kv.store on n1 to n3 and retain.store on n4 only. */
+/** The serving level, with kv.store on n1 to n3 and retain.store on n4 only. */
 async function startWithRetainOnN4(): Promise<{ c: NodeCluster; n4: ClusterNode }> {
   // The checkers would take the first store of n4 for one of kv.store.
-  const c = await startAtLevel(2, 3, { mayDiverge: true })
+  const c = await startAtLevel(SERVING_LEVEL, 3, { mayDiverge: true })
   const n4 = c.add()
   n4.settings = { stores: ['retain.store'], 'bootstrap.expect': 1 }
   await n4.start()
@@ -46,7 +58,7 @@ async function startWithRetainOnN4(): Promise<{ c: NodeCluster; n4: ClusterNode 
 
 describe.each(['first', 'last'])('with the affected node as the %s endpoint', (position) => {
   test('a dead node must be started or decommissioned', async () => {
-    const c = await startAtLevel(2, 3)
+    const c = await startAtLevel(SERVING_LEVEL, 3)
     const n3 = c.named('n3')
     n3.crash()
     await sleep(10_000)
@@ -58,7 +70,7 @@ describe.each(['first', 'last'])('with the affected node as the %s endpoint', (p
   })
 
   test.each(['partitioned', 'paused'])('a %s node must be reconnected', async (fault) => {
-    const c = await startAtLevel(2, 3)
+    const c = await startAtLevel(SERVING_LEVEL, 3)
     const n3 = c.named('n3')
     if (fault === 'paused') n3.pause()
     else c.isolate(n3)
@@ -71,19 +83,19 @@ describe.each(['first', 'last'])('with the affected node as the %s endpoint', (p
   })
 
   test('a partitioned node without replicas follows when it returns', async () => {
-    const c = await startAtLevel(2, 3, { settings: noBalancers })
+    const c = await startAtLevel(SERVING_LEVEL, 3, { settings: noBalancers })
     const n4 = await c.add().start()
     await sleep(3_000)
     c.isolate(n4)
     await sleep(15_000)
     await ok(c, upgradeVia(c, n4, position))
-    expect(n4.store.level).toBe(2)
+    expect(n4.store.level).toBe(SERVING_LEVEL)
     c.heal()
     await reaches(c, LATEST_LEVEL)
   })
 
   test.each(['low', 'critical'] as const)('a %s disk on the leader does not block it', async (space) => {
-    const c = await startAtLevel(2, 3, { settings: noBalancers })
+    const c = await startAtLevel(SERVING_LEVEL, 3, { settings: noBalancers })
     const leader = await c.leader()
     leader.disk.fill(space)
     await sleep(3_000)
@@ -91,7 +103,7 @@ describe.each(['first', 'last'])('with the affected node as the %s endpoint', (p
   })
 
   test('a corrupt replica does not block it', async () => {
-    const c = await startAtLevel(2, 3)
+    const c = await startAtLevel(SERVING_LEVEL, 3)
     const n3 = c.named('n3')
     await n3.stop()
     n3.disk.corruptLog()
@@ -101,7 +113,7 @@ describe.each(['first', 'last'])('with the affected node as the %s endpoint', (p
   })
 
   test('a lost range in the only service must be re-created', async () => {
-    const c = await startAtLevel(2, 3, { settings: noBalancers })
+    const c = await startAtLevel(SERVING_LEVEL, 3, { settings: noBalancers })
     const n3 = c.named('n3')
     await c.client.split({ key: 'm' })
     await c.client.changeReplicas({ rangeId: (await c.leaderOf('x')).range.id, voters: ['n3'] })
@@ -161,7 +173,7 @@ test('a service whose only node is down follows when that node returns', async (
 })
 
 test('a corrupt majority must be recovered', async () => {
-  const c = await startAtLevel(2, 3)
+  const c = await startAtLevel(SERVING_LEVEL, 3)
   const corrupt = c.nodes.slice(1)
   for (const node of corrupt) await node.stop()
   for (const node of corrupt) node.disk.corruptLog()
@@ -174,17 +186,17 @@ test('a corrupt majority must be recovered', async () => {
 
 test.each([0, 15_000])('a node that was partitioned %i ms ago starts no upgrade by itself', async (ms) => {
   const { c, n4 } = await startWithRetainOnN4()
-  if (ms > 0) await replaceRelease(c, [c.named('n3')], 2)
+  if (ms > 0) await replaceRelease(c, [c.named('n3')], SERVING_LEVEL)
   c.isolate(n4)
   await sleep(ms)
   const { status, text: body } = await n4.admin.request('/cluster/upgrade', { method: 'PUT' })
   expect([status, body]).toEqual([503, expect.stringContaining('reaches only 1 of 4 nodes')])
-  expect(levelsOf(c)).toEqual([2])
+  expect(levelsOf(c)).toEqual([SERVING_LEVEL])
 })
 
 describe.each(['the contacted node', 'every node'])('a power failure of %s', (victims) => {
   test.each([0, 2, 5, 10, 30])('%i ms after the first store has enabled the level', async (ms) => {
-    const c = await startAtLevel(2, 3, { settings: noBalancers })
+    const c = await startAtLevel(SERVING_LEVEL, 3, { settings: noBalancers })
     const n1 = c.named('n1')
     for (const key of ['g', 'm']) await c.client.split({ key })
     await sleep(3_000)

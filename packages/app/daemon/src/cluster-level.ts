@@ -4,13 +4,13 @@
  */
 import { KvError, type Log, type RangeId, sleep, type StoreId, type Timers } from '@base-kv/base'
 import type { NodeIdentity } from '@base-kv/identity'
-import { commonLevel, FIRST_LEVEL, highestLevel, levelOf } from '@base-kv/landscape'
+import { commonLevel, SERVING_LEVEL, highestLevel, levelOf } from '@base-kv/landscape'
 import type { DescribedStore, Overlay } from '@base-kv/overlay'
 import type { Store } from '@base-kv/store'
 import { requestedLevel, upgradeRegister } from './membership/gossip-records.ts'
 import type { Roster } from './membership/roster.ts'
 
-/** How long a bootstrap waits to learn from gossip which releases the other nodes run. */
+/** How long a bootstrap waits to learn from gossip which levels the other nodes support. */
 const GOSSIP_WAIT_MS = 5_000
 const GOSSIP_POLL_MS = 10
 
@@ -68,7 +68,7 @@ export class ClusterLevel {
    */
   async prepareRecreation(service: string): Promise<void> {
     const store = this.#deps.stores.get(service)
-    if (store) await enableUpTo(store, this.#inheritedLevel(service) ?? FIRST_LEVEL)
+    if (store) await enableUpTo(store, this.#inheritedLevel(service) ?? SERVING_LEVEL)
   }
 
   stop(): void {
@@ -119,7 +119,7 @@ export class ClusterLevel {
 
   /** The service's level if a store knows it, or else the lowest of the other services. Null if none has one yet. */
   #inheritedLevel(service: string): number | null {
-    const informed = this.#ofThisCluster().filter((store) => store.epochConfirmed || levelOf(store) > FIRST_LEVEL)
+    const informed = this.#ofThisCluster().filter((store) => store.epochConfirmed || levelOf(store) > SERVING_LEVEL)
     const services = new Set(informed.map(({ name }) => name ?? ''))
     if (services.has(service)) return this.#levelOf(service)
     return services.size > 0 ? Math.min(...[...services].map((other) => this.#levelOf(other))) : null
@@ -137,7 +137,7 @@ export class ClusterLevel {
     const isNewCluster =
       knowsVoters() && !this.#hasUnseenRanges() && !this.#described().some(({ epochConfirmed }) => epochConfirmed)
     const level = this.#inheritedLevel(store.options.name)
-    await enableUpTo(store, level ?? (isNewCluster ? commonLevel(this.#described()) : FIRST_LEVEL))
+    await enableUpTo(store, level ?? (isNewCluster ? commonLevel(this.#described()) : SERVING_LEVEL))
     // Another voter's first message may have created the replica meanwhile.
     if (store.epoch === null && !this.#isStopped) await store.bootstrap(voters, range)
   }

@@ -64,8 +64,6 @@ export interface ClusterCursorBasesDeps {
 export class ClusterCursorBases implements CursorBases {
   readonly #host: HostId
   readonly #deps: ClusterCursorBasesDeps
-  /** The processes that have answered a query, and so run a release that understands short IDs. */
-  readonly #capable = new Set<HostId>()
 
   constructor({ host }: { readonly host: HostId }, deps: ClusterCursorBasesDeps) {
     this.#host = host
@@ -75,12 +73,8 @@ export class ClusterCursorBases implements CursorBases {
   async keep(cursor: Uint8Array, replaces: Uint8Array = NOTHING): Promise<Uint8Array | null> {
     if (cursor.length > limits.requestBytesMax) return null
     const stores = this.#stores()
-    // A client may resume on any node, and an earlier release would refuse the ID.
-    const unknown = stores.filter(({ host }) => !this.#capable.has(host))
-    const probes = await Promise.all(unknown.map((store) => this.#ask(store, KvQuery.findCursorBase, NOTHING)))
-    if (probes.some((answer) => answer instanceof KvError && answer.code !== 'Unreachable')) return null
     const body = v1.KeepCursorBase.encode({ cursor, replaces }).finish()
-    const holders = stores.filter(({ host }) => this.#capable.has(host)).slice(0, COPIES)
+    const holders = stores.slice(0, COPIES)
     const needed = Math.min(2, stores.length)
     // A holder that has stalled must not delay the watch.
     return new Promise((resolve) => {
@@ -99,7 +93,7 @@ export class ClusterCursorBases implements CursorBases {
       let isCertain = stores.length > 0
       const asked = stores.map(async (store) => {
         const answer = await this.#ask(store, KvQuery.findCursorBase, hash)
-        if (answer instanceof KvError) isCertain &&= answer.reason === 'unknownKind'
+        if (answer instanceof KvError) isCertain = false
         else if (answer.length > 0) resolve(answer)
       })
       void Promise.all(asked).then(() =>
@@ -116,14 +110,13 @@ export class ClusterCursorBases implements CursorBases {
     return [...stores.filter(({ host }) => host >= this.#host), ...stores.filter(({ host }) => host < this.#host)]
   }
 
-  async #ask({ id, host }: LiveStore, kind: number, body: Uint8Array): Promise<Uint8Array | KvError> {
+  async #ask({ id }: LiveStore, kind: number, body: Uint8Array): Promise<Uint8Array | KvError> {
     const { gateway, timers } = this.#deps
     const query = { store: KV_STORE, key: NOTHING, write: false, kind, consistency: v1.Consistency.STALE, body }
     const asked = new Promise<Uint8Array | KvError>((resolve) =>
       gateway.queryAt(id, query, (error, reply = NOTHING) => resolve(error ?? reply)),
     ).catch(toKvError)
     const answer = await withTimeout(timers, ANSWER_WITHIN_MS, asked)
-    if (answer && !(answer instanceof KvError)) this.#capable.add(host)
     return answer ?? new KvError('Unreachable', `store ${id} did not answer`)
   }
 }

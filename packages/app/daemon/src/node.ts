@@ -19,6 +19,7 @@ import { type Cluster, createCluster } from './start/cluster.ts'
 import { loadContext, type NodeContext, type NodeDeps } from './start/context.ts'
 import { createCore } from './start/core.ts'
 import { joinCluster, startBackgroundWork } from './start/join.ts'
+import { refuseOldPeers } from './start/peer-releases.ts'
 import { createServices, listenGrpc, listenHttp, setServing } from './start/servers.ts'
 import { type Local, openStores } from './start/stores.ts'
 
@@ -39,7 +40,7 @@ export interface RunningNode {
   readonly evicted: Promise<EvictionOutcome>
 }
 
-/** @throws KvError BadConfig (port in use, data directory locked or of another cluster), Corrupt or StorageFailed */
+/** @throws KvError BadConfig (port in use, data directory locked or of another cluster, peers too old), Corrupt or StorageFailed */
 export async function startNode(config: NodeConfig, deps: NodeDeps, io: NodeIoDeps = realNodeIo): Promise<RunningNode> {
   const node = await loadContext(config, deps, io)
   const { log, security, view, stopSteps } = node
@@ -50,6 +51,7 @@ export async function startNode(config: NodeConfig, deps: NodeDeps, io: NodeIoDe
     const core = createCore(node, () => cluster)
     await checkOwner(io.keptFile(join(config.dataDir, OWNER_FILE)), config.node.name)
     await refuseUnfinishedRestore(config.dataDir, io.keptFile)
+    await refuseOldPeers(node)
     const admin = await listenHttp(node)
     const local = await openStores(node, core, () => cluster?.overlay ?? null)
     cluster = createCluster(node, local, () => balancing)

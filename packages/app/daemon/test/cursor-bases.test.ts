@@ -37,11 +37,9 @@ test('a base outlives two of its nodes, and counts as lost only once all three a
   expect(await find()).toBeNull()
 })
 
-test('no base is used while a node runs an earlier release, or no other node answers', async () => {
+test('no base is used if no other node answers', async () => {
   const nodes = setUp(5)
   const keep = () => nodes[0]!.bases.keep(cursorOf(1))
-  nodes[4]!.error = new KvError('BadRequest', 'kv.store has no query 21')
-  expect(await keep()).toBeNull()
   nodes[4]!.error = unreachable
   expect(await keep()).not.toBeNull()
   for (const node of nodes.slice(1)) node.error = unreachable

@@ -13,7 +13,6 @@ import {
   startNodes,
   test,
 } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit'
 
 const [a, z] = [bytes('a'), bytes('z')]
 const increment = v1.IncrementRequest.encode({ key: a }).finish()
@@ -111,7 +110,6 @@ test('a node derives no ID over HTTP before it knows the feature level, on which
 
 test('a repeat gets the first response although a new request would be refused', async () => {
   const c = await startNodes(3, { settings: noBalancers })
-  await until('the range is upgraded', () => c.nodes.every(({ range }) => range.level >= 4))
   await splitAt(c, 'm')
   // HTTP refuses idempotency keys until gossip has reported the feature level.
   await sleep(3_000)

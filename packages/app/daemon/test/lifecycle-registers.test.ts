@@ -37,7 +37,7 @@ test('a name whose register was reused does not displace the new owner', () => {
   expect([kindOf('new'), kindOf('n7')]).toEqual(['drain', 'drain'])
 })
 
-test('the first names keep the format that earlier releases read', () => {
+test('the first names keep their stored format', () => {
   const { registers, request } = cluster()
   request('n1', 'drain')
   expect(Buffer.from(registers.get('n/n1')!).toString()).toBe('{"kind":"drain","stores":["store-n1"]}')

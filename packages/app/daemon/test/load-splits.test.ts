@@ -2,7 +2,6 @@
 import { expect } from '@jest/globals'
 import type { SnapshotClient } from '@base-kv/client/internal'
 import { type NodeCluster, sleep, startNodes, test, withBalancers } from '@base-kv/sim/nodes'
-import { until } from '@base-kv/test-kit'
 
 const KEYS = 200
 const TICK_MS = 250
@@ -16,7 +15,6 @@ async function start(keys = KEYS): Promise<NodeCluster> {
   const cluster = await startNodes(3, {
     settings: withBalancers({ 'replica-count': {}, 'range-leader': {}, 'range-split': {} }),
   })
-  await until('the range is upgraded', () => cluster.nodes.every(({ range }) => range.level >= 2))
   await Promise.all(Array.from({ length: keys }, (_, i) => cluster.client.put(key(i), 'v')))
   return cluster
 }

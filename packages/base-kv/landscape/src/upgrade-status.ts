@@ -2,7 +2,7 @@
 import type { StoreDescriptor } from './descriptors.ts'
 import { effectiveRoute, isWhole } from './effective-route.ts'
 import { type Landscape, storeOf } from './landscape.ts'
-import { commonLevel, FIRST_LEVEL, highestLevel, LATEST_LEVEL, levelOf, supportedLevelOf } from './level.ts'
+import { commonLevel, highestLevel, LATEST_LEVEL, levelOf, SERVING_LEVEL, supportedLevelOf } from './level.ts'
 import { storeLabel } from './store-names.ts'
 
 export interface ServiceUpgrade {
@@ -10,30 +10,29 @@ export interface ServiceUpgrade {
   readonly ranges: number
   readonly upgradedRanges: number
   /** Some keys have no leader. Their ranges are upgraded when they return or are re-created. */
-  readonly unavailable?: boolean
+  readonly unavailable: boolean
 }
 
-/** Release 0.1.1 sends none of the optional members. */
 export interface UpgradeStatus {
   readonly targetLevel: number
   /** The lowest level of the ranges that have a leader. */
-  readonly currentLevel?: number
+  readonly currentLevel: number
   /** The highest level that this release supports. */
-  readonly latestLevel?: number
+  readonly latestLevel: number
   /** In every service with replicas, a store has enabled the target level, so a rollback is no longer possible. */
   readonly started: boolean
   /** Every range is at the target level, and so is every live store that supports it. */
   readonly done: boolean
   /** True despite `blockers` if they concern only unavailable services, and another service can be upgraded. */
-  readonly canStart?: boolean
+  readonly canStart: boolean
   /** Nodes whose release does not support the target level. */
   readonly outdatedNodes: string[]
   /** Why the upgrade cannot start or finish now. */
   readonly blockers: string[]
   /** What the operator can do about the blockers. */
-  readonly nextSteps?: string[]
+  readonly nextSteps: string[]
   /** What the upgrade leaves out without being blocked by it. */
-  readonly warnings?: string[]
+  readonly warnings: string[]
   readonly services: ServiceUpgrade[]
 }
 
@@ -44,7 +43,7 @@ export interface UpgradeNode {
 }
 
 export interface UpgradeStatusOptions {
-  /** Default: the highest level that all live stores support or that every service has enabled, and at least 2. */
+  /** Default: the highest level that all live stores support or that every service has enabled. */
   readonly level?: number | undefined
   /** All members of the cluster, including those that are down. */
   readonly nodes?: readonly UpgradeNode[]
@@ -75,7 +74,7 @@ export function upgradeStatus(
   const startedLevel = [...landscapes.values()]
     .filter((landscape) => landscape.stores.some(({ ranges }) => ranges.length > 0))
     .reduce((lowest, landscape) => Math.min(lowest, highestLevel(landscape.stores)), highestLevel(stores))
-  const targetLevel = level ?? Math.min(LATEST_LEVEL, Math.max(FIRST_LEVEL + 1, commonLevel(stores), startedLevel))
+  const targetLevel = level ?? Math.min(LATEST_LEVEL, Math.max(SERVING_LEVEL, commonLevel(stores), startedLevel))
   const reports = [...landscapes].map(([name, landscape]) => reportOn(name, landscape, targetLevel, nodes))
   const services = reports.map(({ progress }) => progress)
   const available = reports.filter(({ progress }) => !progress.unavailable)
@@ -129,8 +128,9 @@ function reportOn(name: string, landscape: Landscape, level: number, nodes: read
   const route = effectiveRoute(landscape)
   const waiting = route.filter(({ range }) => levelOf(range) < level)
   const unavailable = !isWhole(route)
+  // The serving level needs only a quorum.
   const members = new Set(
-    waiting.flatMap(({ range: { config } }) => [
+    (level > SERVING_LEVEL ? waiting : []).flatMap(({ range: { config } }) => [
       ...config.voters,
       ...config.learners,
       ...config.nextVoters,

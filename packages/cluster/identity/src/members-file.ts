@@ -41,6 +41,8 @@ export interface MembersState {
   fence: Fence | null
   /** Stores built from a backup. They replace the old cluster on purpose, and never yield to it. */
   restored?: readonly string[]
+  /** A start has checked the releases of the other nodes. Releases up to 0.8.0 do not record this. */
+  hasCheckedPeers?: true
 }
 
 export const emptyState = (): MembersState => ({

@@ -111,7 +111,7 @@ export class NodeIdentity {
       throw await this.fence({ kind: 'copy', reason: `the original is running at ${previous}` })
     }
     const lineage = withRun(isReadable ? this.#state.lineage : lostLineage(this.#deps.clock.wallMs()), host.slice(0, 8))
-    this.#state = { ...this.#state, lineage, address, fence: null }
+    this.#state = { ...this.#state, lineage, address, fence: null, hasCheckedPeers: true }
     try {
       await this.#save()
       if (isReadable) this.#lineage = lineage

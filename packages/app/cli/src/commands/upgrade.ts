@@ -36,18 +36,16 @@ export async function upgradeCluster(flags: UpgradeFlags): Promise<number> {
   }
   if (!flags.dryRun && !status.done) status = await follow(api, await api.start(status), startedMs + timeoutMs)
   const rows = status.services.map(({ name, ranges, upgradedRanges }) => [name, ranges, upgradedRanges])
-  const lines = [summary(status), ...(status.nextSteps ?? []).map((step) => asTyped(`next step: ${step}`))]
+  const lines = [summary(status), ...status.nextSteps.map((step) => asTyped(`next step: ${step}`))]
   const text = lines.map((line) => `${escapeControls(line)}\n`).join('')
   await print(format, {
     json: status,
     table: () => table(['SERVICE', 'RANGES', 'UPGRADED'], rows) + text,
     raw: () => text,
   })
-  for (const warning of status.warnings ?? []) printWarning(warning)
-  if (Number(flags.level) < (status.currentLevel ?? 0))
+  for (const warning of status.warnings) printWarning(warning)
+  if (Number(flags.level) < status.currentLevel)
     printWarning(`the cluster is already past feature level ${flags.level}, and an upgrade cannot be undone`)
-  if (!isCurrent(status))
-    printWarning(`the contacted node runs an older release, which lacks feature levels above ${status.targetLevel}`)
   return status.blockers.length > 0 ? 1 : 0
 }
 
@@ -68,7 +66,7 @@ async function follow(api: UpgradeApi, first: UpgradeStatus, deadlineMs: number)
   while (!isFinished(status)) {
     const progress = summary(status)
     if (performance.now() >= deadlineMs) {
-      const steps = [...(status.nextSteps ?? []), CONTINUES]
+      const steps = [...status.nextSteps, CONTINUES]
       throw new KvError('DeadlineExceeded', progress, { hint: steps.join('; ') })
     }
     if (progress !== shown) process.stderr.write(`${escapeControls(progress)}\n`)
@@ -115,63 +113,44 @@ class UpgradeApi {
    * Starts the upgrade that `status` describes.
    * @throws KvError
    */
-  async start(status: UpgradeStatus): Promise<UpgradeStatus> {
-    // Release 0.1.1 rejects the parameter in a PUT. Its target is always 2.
-    this.#level = isCurrent(status) ? String(status.targetLevel) : undefined
-    const started = await this.#call('PUT', this.#endpoint, CALL_TIMEOUT_MS).catch((thrown: unknown) => {
+  start(status: UpgradeStatus): Promise<UpgradeStatus> {
+    this.#level = String(status.targetLevel)
+    return this.#call('PUT', this.#endpoint, CALL_TIMEOUT_MS).catch((thrown: unknown) => {
       const error = toKvError(thrown)
       throw error.applied === 'unknown'
         ? withHint(error, 'the upgrade may have started; run this command again')
         : error
     })
-    this.#level = String(started.targetLevel)
-    return started
   }
 
   /** @param endpoint by default, the first that answers */
-  async #call(method: 'GET' | 'PUT', endpoint: string | undefined, timeoutMs: number): Promise<UpgradeStatus> {
+  #call(method: 'GET' | 'PUT', endpoint: string | undefined, timeoutMs: number): Promise<UpgradeStatus> {
     const level = this.#level
     const flags = {
       ...this.#flags,
       ...(endpoint && { endpoints: endpoint }),
       timeout: `${Math.min(this.#timeoutMs, timeoutMs)}ms`,
     }
-    const status = await callAdmin<UpgradeStatus>(flags, {
-      method,
-      path: PATH,
-      query: level === undefined ? {} : { level },
-    }).catch((cause: unknown) => {
-      throw cause instanceof KvError && cause.code === 'NotFound' ? outdatedEndpoint(cause) : cause
-    })
-    if (level !== undefined && status.targetLevel !== Number(level)) throw outdatedEndpoint()
-    return status
+    return callAdmin<UpgradeStatus>(flags, { method, path: PATH, query: level === undefined ? {} : { level } })
   }
 }
-
-const outdatedEndpoint = (cause?: KvError): KvError =>
-  new KvError('TryLater', 'cannot upgrade: the contacted node runs an older release', {
-    hint: 'run this release on every node first',
-    cause,
-  })
 
 const withHint = (cause: KvError, hint: string): KvError => new KvError(cause.code, cause.message, { hint, cause })
 
 const pause = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, POLL_MS))
 
-const isCurrent = ({ latestLevel }: UpgradeStatus): boolean => latestLevel !== undefined
-
 /** A target below the latest level may be due to stale gossip about a node that has just been upgraded. */
-const isSettled = ({ blockers, warnings = [], targetLevel, latestLevel = targetLevel }: UpgradeStatus): boolean =>
+const isSettled = ({ blockers, warnings, targetLevel, latestLevel }: UpgradeStatus): boolean =>
   blockers.length === 0 && (targetLevel === latestLevel || warnings.length === 0)
 
 const rangesSeen = ({ services }: UpgradeStatus): number => services.reduce((sum, { ranges }) => sum + ranges, 0)
 
 /** Negative if `a` comes from the better informed node. */
 const compareViews = (a: UpgradeStatus, b: UpgradeStatus): number =>
-  rangesSeen(b) - rangesSeen(a) || Number(isCurrent(b)) - Number(isCurrent(a)) || a.blockers.length - b.blockers.length
+  rangesSeen(b) - rangesSeen(a) || b.latestLevel - a.latestLevel || a.blockers.length - b.blockers.length
 
 function summary(status: UpgradeStatus): string {
-  const { targetLevel, currentLevel = targetLevel, started, done, canStart, blockers, services } = status
+  const { targetLevel, currentLevel, started, done, canStart, blockers, services } = status
   if (done) return `the cluster is at feature level ${currentLevel}`
   const available = services.filter(({ unavailable }) => !unavailable)
   const left = available.reduce((sum, { ranges, upgradedRanges }) => sum + ranges - upgradedRanges, 0)

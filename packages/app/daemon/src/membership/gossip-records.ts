@@ -2,9 +2,8 @@
 import { createHash } from 'node:crypto'
 import { type ClusterMember, type HealthProblem, healthSeverities } from '@base-kv/health'
 import { isEpoch } from '@base-kv/identity'
-import { FIRST_LEVEL, LATEST_LEVEL } from '@base-kv/landscape'
+import { SERVING_LEVEL, LATEST_LEVEL } from '@base-kv/landscape'
 
-/** Both are absent in earlier releases. */
 export interface OwnFindings {
   readonly problems?: readonly HealthProblem[] | undefined
   /** Identifies the access file in use, and is empty without one. Absent on a node without TLS and access control. */
@@ -201,11 +200,11 @@ export const upgradeRegister = (level: number, epochs: readonly string[]): [stri
 
 /** The highest feature level of this release that an operator has requested for an epoch. */
 export function requestedLevel(registers: ReadonlyMap<string, Uint8Array>, epoch: string | null): number {
-  for (let level = LATEST_LEVEL; level > FIRST_LEVEL; level--) {
+  for (let level = LATEST_LEVEL; level > SERVING_LEVEL; level--) {
     const value = registers.get(UPGRADE_PREFIX + level)
     if (value && listOf(parseObject(value).epochs).includes(epoch)) return level
   }
-  return FIRST_LEVEL
+  return SERVING_LEVEL
 }
 
 export const lostWritesRegister = ({ address, node, report, ...rest }: LostWrites): [string, Uint8Array] => [

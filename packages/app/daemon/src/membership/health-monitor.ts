@@ -203,7 +203,7 @@ export class HealthMonitor {
   }
 }
 
-/** Nodes whose release lacks the feature level of one of their services. Released commands show only the codes that they know. */
+/** Nodes whose release lacks the feature level of one of their services. */
 function outdatedNodes(stores: readonly DescribedStore[]): HealthProblem[] {
   return stores.flatMap((store) => {
     const { node } = store

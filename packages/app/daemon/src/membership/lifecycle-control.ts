@@ -90,7 +90,6 @@ export class LifecycleControl implements Lifecycle {
       if (observation.lifecycles?.get(node) !== 'decommissioning') continue
       refuse(`drain ${node}`, ['it is being decommissioned'], `cancel that with \`base-kv node undrain ${node}\``)
     }
-    this.#requireSupport(action, (name) => nodes.includes(name))
     refuse(
       action,
       drainObstacles(observation, nodes),
@@ -134,7 +133,6 @@ export class LifecycleControl implements Lifecycle {
     // The others are already removed and forgotten, or a recovery has decommissioned them.
     const nodes = asked.filter((name) => members.some(({ node, id }) => node === name && !lost.has(id)))
     if (nodes.length === 0) return
-    this.#requireSupport(action, () => true)
     refuse(
       action,
       decommissionObstacles(observation, nodes),
@@ -344,12 +342,6 @@ export class LifecycleControl implements Lifecycle {
     throw new KvError('NotFound', `no node named "${node}"`, { hint })
   }
 
-  #requireSupport(action: string, isNeeded: (node: string) => boolean): void {
-    const outdated = this.#deps.roster.nodesWithoutLifecycle().filter(isNeeded)
-    const reasons = outdated.map((node) => `${node} runs a release without this feature`)
-    refuse(action, reasons, 'upgrade it first; SIGTERM hands over its leaders in every release')
-  }
-
   #requestFor(
     nodes: readonly string[],
     kind: LifecycleRequest['kind'],
@@ -396,7 +388,7 @@ export class LifecycleControl implements Lifecycle {
   }
 }
 
-/** Whether a move is about to give the node a voter. Its leader cancels it, unless it runs a release up to 0.4.0. */
+/** Whether a move is about to give the node a voter. The leader may not have cancelled it yet. */
 function isReceiving(observation: ClusterObservation, name: string): boolean {
   const own = new Set(observation.stores.flatMap(({ id, node }) => (node === name ? id : [])))
   return surveyServices(observation).some(({ ranges }) =>

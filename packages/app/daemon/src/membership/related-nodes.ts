@@ -4,7 +4,7 @@ import { derivationOf, derivedAddress } from '../config/node-names.ts'
 
 /**
  * The further nodes of each `node start --processes`, by the name of its first node. A shared machine does not show this,
- * because the pods of one machine stop separately. Names and ports do, also for nodes of release 0.4.0.
+ * because the pods of one machine stop separately. Names and ports do.
  */
 export function supervisedNodes(members: readonly ClusterMember[]): Map<string, string[]> {
   const further = new Map<string, string[]>()

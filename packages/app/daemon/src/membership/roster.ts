@@ -196,13 +196,6 @@ export class Roster {
       .sort()
   }
 
-  /** Live nodes that publish no report, and therefore ignore drain and decommission requests. */
-  nodesWithoutLifecycle(): string[] {
-    const reports = this.#reports()
-    const { stores } = this.#overlay.landscape()
-    return [...new Set(liveMembers(stores.filter(({ host }) => !reports.has(host))).map(({ node }) => node))].sort()
-  }
-
   reportedProblems(): HealthProblem[] {
     const reports = [...this.#reports()].map(([host, report]) => ({ ...report, node: this.#overlay.nodeName(host) }))
     const ofNodes = reports.flatMap(({ node, conflicts, bootstrapsAlone, problems: own = [] }) => {

@@ -15,7 +15,7 @@ import {
 import { KvError, silentLog, systemRemedy } from '@base-kv/base'
 import { realClock, realTimers } from '@base-kv/config'
 import { MEMBERS_FILE, restoredMembersFile } from '@base-kv/identity'
-import { FIRST_LEVEL } from '@base-kv/landscape'
+import { SERVING_LEVEL } from '@base-kv/landscape'
 import { initialProposals } from '@base-kv/overlay'
 import { durableFile, MemoryBudget, openStorage, type Storage } from '@base-kv/storage'
 import type { NodeConfig } from '../config/index.ts'
@@ -218,7 +218,7 @@ async function buildStores(
       },
       (bytes) => progress.verify((chunkBytes = bytes)),
     )
-    const level = Math.max(FIRST_LEVEL, ...restores.map(({ restore }) => restore.level))
+    const level = Math.max(SERVING_LEVEL, ...restores.map(({ restore }) => restore.level))
     for (const { service, restore } of restores) await restore.finish({ voters: layout.votersOf(service), level })
     return manifest
   } finally {

@@ -19,12 +19,11 @@ export interface NodeDeps {
    * Called after a storage write has failed. Nothing more is acknowledged; the process must exit at once with code 74.
    */
   onPoison(error: KvError): void
-  /** The highest feature level that the node may enable. Tests lower it to model an earlier release. */
+  /** The highest feature level that the node may enable. Only tests lower it. */
   readonly supportedLevel?: number | undefined
   /**
    * The caller knows that this node has not lost a disk, so it bootstraps without waiting for an existing cluster.
    * Absent if it cannot know.
-   * @internal
    */
   readonly hasNoFormerPeers?: boolean | undefined
 }
