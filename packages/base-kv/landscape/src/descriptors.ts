@@ -63,7 +63,7 @@ export interface ReplicaDescriptor {
   readonly state: RangeState
   readonly role: RangeRole
   readonly config: ClusterConfig
-  /** On the leader, the members that its change in progress will end with. Absent up to release 0.3.0. */
+  /** On the leader, the members that its change in progress will end with. */
   readonly target?: Pick<ClusterConfig, 'voters' | 'learners'>
   readonly term: Term
   readonly leader: StoreId | null
@@ -80,14 +80,14 @@ export interface ReplicaDescriptor {
   readonly progress: readonly MemberProgress[]
   /** On the leader, the members that lag. */
   readonly lags?: readonly MemberLag[]
-  /** How long committed entries have waited to be applied here; 0 below two seconds. Absent up to release 0.2.0. */
+  /** How long committed entries have waited to be applied here; 0 below two seconds. */
   readonly applyLagMs?: number
   /**
    * Whether the replica leads and commits none of its work, or has lost its leader other than by a planned change.
-   * Absent up to release 0.4.0.
+   *
    */
   readonly stalled?: boolean
-  /** Only on the leader. Absent after a transfer, if the replica had known no leader since it was opened, and up to release 0.5.0. */
+  /** Only on the leader. Absent after a transfer, if the replica had known no leader since it was opened. */
   readonly failover?: Failover
   /** Data that the service publishes with the range; may be empty. */
   readonly fact: Uint8Array
@@ -139,7 +139,7 @@ export interface StoreStatistics {
   readonly 'disk.total': number
   /** How long a synced write or a stalled read has been waiting for the disk; 0 if none is. */
   readonly 'disk.stalledMs': number
-  /** How long a sync takes; 0 unless the disk is slow. Absent up to release 0.2.0. */
+  /** How long a sync takes; 0 unless the disk is slow. */
   readonly 'disk.syncMs'?: number
   /** How long a sync of the Raft log has been waiting; present only while a flush or read of the applied data is stalled. */
   readonly 'disk.logStalledMs'?: number
@@ -149,7 +149,7 @@ export interface StoreStatistics {
   readonly 'disk.compactedBytes'?: number
   /** Free bytes below which the store refuses writes. This and the following fields are only gossiped. */
   readonly 'disk.freeMin'?: number
-  /** Percentage of the disk below which the store refuses writes; absent if it is 5, as it always is up to release 0.7.0. */
+  /** Percentage of the disk below which the store refuses writes; absent if it is 5. */
   readonly 'disk.freePercentMin'?: number
   readonly 'cpu.cores'?: number
   /** The CPU limit of the node's container, in cores; absent if there is none. */
@@ -161,13 +161,9 @@ export interface StoreStatistics {
   /**
    * The units of load per second that this node spends on receiving the service's gRPC calls and HTTP requests, whichever node
    * leads their ranges. Absent if there are none.
-   * @internal
    */
   readonly 'calls.load'?: number
-  /**
-   * The messages per second with which this store confirms its leadership for reads. Absent if there are none.
-   * @internal
-   */
+  /** The messages per second with which this store confirms its leadership for reads. Absent if there are none. */
   readonly 'reads.checks'?: number
   /** Which placement rules the node's balancers know; absent means 1. */
   readonly 'placement.version'?: number

@@ -40,19 +40,12 @@ export interface Impairment {
 
 /** The fields that descriptors have both on the wire and decoded. */
 type Optional<Fields> = { readonly [Key in keyof Fields]?: Fields[Key] | null }
-type DiskStatistics = Optional<
-  Record<'disk.syncMs' | 'disk.stalledMs' | 'disk.logStalledMs' | 'disk.writeLimit', number>
->
+type DiskStatistics = Optional<Record<'disk.syncMs' | 'disk.logStalledMs' | 'disk.writeLimit', number>>
 type StoreEvidence = Optional<{ id: string; statistics: DiskStatistics }>
 type ReplicaEvidence = Optional<{
-  lastIndex: number
   applyLagMs: number
   lags: readonly Optional<{ store: string; ms: number; bytes: number }>[]
 }>
-
-/** Releases up to 0.2.0 report no lag, so their indexes are compared. Gossip rounds those to three digits. */
-const LEGACY_LAG_ENTRIES = 1_000
-const LEGACY_PRECISION = 0.99
 
 /** What keeps all voters on this store from committing promptly, if anything. */
 export function diskImpairment(store: StoreEvidence): Impairment | null {
@@ -93,11 +86,7 @@ export function voterImpairment(
   }
   if (lagBytes >= impairmentLimits.lagBytes)
     return { kind: 'lagging', symptom: `lags: it lacks over ${formatSize(lagBytes)} of the log` }
-  const applyLagMs = replica.applyLagMs ?? null
-  const isBehind =
-    applyLagMs === null
-      ? (replica.lastIndex ?? 0) < (leader.lastIndex ?? 0) * LEGACY_PRECISION - LEGACY_LAG_ENTRIES
-      : applyLagMs >= limitMs
+  const isBehind = (replica.applyLagMs ?? 0) >= limitMs
   return isBehind ? { kind: 'lagging', symptom: 'lags: it has not applied the committed entries' } : disk
 }
 
@@ -115,11 +104,7 @@ export function poorlyLinked(stores: readonly Optional<{ id: string; slowLinks: 
   return new Set(2 * poor.length < stores.length ? poor : [])
 }
 
-/** Releases up to 0.2.0 report only the age of the sync in flight, which alone does not show a slow disk. */
-function syncMsOf({ statistics }: StoreEvidence): number {
-  const stalledMs = statistics?.['disk.stalledMs'] ?? 0
-  return statistics?.['disk.syncMs'] ?? (stalledMs >= impairmentLimits.lagMs ? stalledMs : 0)
-}
+const syncMsOf = ({ statistics }: StoreEvidence): number => statistics?.['disk.syncMs'] ?? 0
 
 /** Rounds down to a tenth of a second, because the symptoms give lower bounds. */
 const showTime = (ms: number): string => formatDuration(100 * Math.floor(ms / 100))

@@ -51,7 +51,7 @@ export const featureLevels = {
   delegatedSnapshots: 5,
 } as const
 
-/** The level of a range or store. Nodes that predate levels report none, which protobuf decodes as 0. */
+/** The level of a range or store. Protobuf decodes a missing one as 0. */
 export const levelOf = (described: { readonly level?: number | null | undefined }): number =>
   described.level || FIRST_LEVEL
 

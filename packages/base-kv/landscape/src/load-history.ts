@@ -30,7 +30,7 @@ export function loadStatistics(history: LoadHistory): RangeStatistics {
   return statistics
 }
 
-/** @returns null if the range is idle or led by an older release. Invalid means count as 0. */
+/** @returns null if the range is idle. Invalid means count as 0. */
 export function loadHistoryOf(statistics: RangeStatistics): LoadHistory | null {
   if (statistics[MARKER] === undefined) return null
   const meanOf = (name: keyof RangeStatistics): number => {

@@ -26,7 +26,7 @@ export interface SplitLoad {
   readonly bytes: number
   /** Distinct keys in the sample, at most 128. 1 means a single hot key, which no split can spread. */
   readonly keys: number
-  /** Key accesses per second, smoothed over recent windows. Older nodes omit this and the following fields. */
+  /** Key accesses per second, smoothed over recent windows. */
   readonly rate?: number
   /** Key accesses per second that were reached in eight of the last ten seconds; 0 for a short burst. */
   readonly sustainedRate?: number

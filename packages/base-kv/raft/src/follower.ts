@@ -80,7 +80,7 @@ function appendEntries(core: Core, entries: readonly Entry[]): void {
 export function onHeartbeat(core: Core, message: Message): void {
   learnFromHeartbeat(core, message.commit, message.index)
   if (message.round === 0) return
-  // The wire has no field of its own for the state of the snapshot. Earlier releases ignore `force` in this message.
+  // The wire has no field of its own for the state of the snapshot, so `force` carries it.
   const fields = { round: message.round, hintIndex: Math.floor(core.syncMs), force: isSnapshotArriving(core) }
   core.sendInTerm(core.message(MessageType.heartbeatResponse, message.from, fields))
 }

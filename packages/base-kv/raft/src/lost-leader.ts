@@ -24,7 +24,7 @@ export function forgetLeader(core: Core, store: StoreId): void {
 
 /**
  * Whether this replica should lead rather than the sender of a pre-vote: the more recent log wins, then the shorter of the
- * two random election timeouts. Releases up to 0.4.0 send no timeout, and win a tie, because they never give way.
+ * two random election timeouts.
  */
 export function outranks({ log, timeoutMs, self }: Core, { logTerm, index, hintIndex, from }: Message): boolean {
   const lead = log.lastTerm - logTerm || log.last - index || hintIndex - Math.ceil(timeoutMs)

@@ -36,7 +36,7 @@ export interface PeerProgress {
   isFollowing: boolean
   /** When the driver last took a shared heartbeat for the follower; see shared-heartbeats.ts. */
   sharedMs: number
-  /** The follower's sync time, as of its last heartbeat response; null before the first. Releases up to 0.2.0 report 0. */
+  /** The follower's sync time, as of its last heartbeat response; null before the first. */
   syncMs: number | null
   /** When the follower last gained entries that were already committed, or reported that its snapshot is arriving. */
   catchingUpMs: number

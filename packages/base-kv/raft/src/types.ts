@@ -54,7 +54,6 @@ export interface SnapshotMeta {
   readonly config: Config
   /**
    * The leader's driver adds it to an offer, and the core passes it on to the receiver's driver. Absent if only the leader may send.
-   * @internal
    */
   readonly delegation?: SnapshotDelegation
 }
@@ -177,7 +176,6 @@ export interface RaftOptions {
   /**
    * Whether a member's store refuses entries and snapshots for lack of disk space. It affects only liveness.
    * Absent if the members have no disks, as in the simulation of the core.
-   * @internal
    */
   readonly isLowOnSpace?: (member: Member) => boolean
   /** Default 100 ms. Invariant: 2 x heartbeat < election timeout. */
@@ -307,10 +305,7 @@ export interface RaftStatus {
   readonly asleep: boolean
   /** Follower only: first index of the leader's log as last reported, or 0. */
   readonly leaderLogStart: LogIndex
-  /**
-   * The index of this term's first entry. Absent unless it leads.
-   * @internal
-   */
+  /** The index of this term's first entry. Absent unless it leads. */
   readonly termStart?: number | undefined
   /** Leader only; empty otherwise. */
   readonly progress: readonly Progress[]
@@ -390,10 +385,7 @@ export interface RaftMachine {
    * safe: a snapshot is requested only if the log lacks its index, and the log is frozen during the pull.
    */
   snapshotInstalled(nowMs: number, snapshot: SnapshotMeta): void
-  /**
-   * Reports that data of the snapshot has arrived, or that a new sender has been asked for it.
-   * @internal
-   */
+  /** Reports that data of the snapshot has arrived, or that a new sender has been asked for it. */
   snapshotProgressed(nowMs: number): void
   snapshotFailed(nowMs: number): void
   /** Reports that messages in flight to the store were lost. */
@@ -401,7 +393,6 @@ export interface RaftMachine {
   /**
    * Reports that the connections to and from the store have closed. If it is the leader, this replica grants pre-votes, and its
    * election is due. Never call it for a store that may serve lease reads.
-   * @internal
    */
   forgetLeader(nowMs: number, store: StoreId): void
   /** Reports that the store's process has restarted. */
@@ -427,23 +418,6 @@ export interface RaftMachine {
   /** The latest configuration in the log, committed or not. The object is reused until it changes. */
   readonly config: Config
   readonly lastIndex: LogIndex
-  /**
-   * How this replica's latest leadership ended; null if none has.
-   * @internal
-   */
+  /** How this replica's latest leadership ended; null if none has. */
   readonly lastStepDown: StepDown | null
-}
-
-interface InOrderAppend {
-  readonly persistId: number
-  readonly response: Message
-  readonly committed: readonly Entry[]
-}
-
-/** The machine as release 0.3.0 exported it. */
-export interface ReleasedRaftMachine extends RaftMachine {
-  /** @deprecated Always false. Pass every message to `step`. */
-  isInOrderAppend(message: Message): boolean
-  /** @deprecated Only allowed if `isInOrderAppend` has returned true. */
-  appendInOrder(nowMs: number, message: Message): InOrderAppend
 }

@@ -57,10 +57,7 @@ export class RangeAdmin {
     return crashOnBug(() => this.#parts.membership.change(target))
   }
 
-  /**
-   * Cancels a membership change that has yet to make `store` a voter.
-   * @internal
-   */
+  /** Cancels a membership change that has yet to make `store` a voter. */
   cancelMoveTo(store: StoreId): void {
     this.#parts.membership.cancelMoveTo(store)
   }

@@ -55,11 +55,6 @@ export class RangeDriver {
     }
   }
 
-  /** @deprecated Always false. Use `step`. */
-  appendInOrder(_message: Message): boolean {
-    return false
-  }
-
   /** Whether a Ready cycle would have anything to do after a message. Many responses change nothing. */
   get needsCycle(): boolean {
     const { merge, waiters } = this.#parts
@@ -86,8 +81,7 @@ export class RangeDriver {
     const { merge, membership, leadership, waiters } = this.#parts
     const now = context.nowMs()
     this.#reportDisk(now)
-    const { counters } = context.host
-    if (mayCampaign && raft.isElectionDue(now)) counters.electionTimeouts = (counters.electionTimeouts ?? 0) + 1
+    if (mayCampaign && raft.isElectionDue(now)) context.host.counters.electionTimeouts++
     this.#parts.stall.tick(now)
     raft.tick(now, mayCampaign, this.hasCommands || merge.isOutcomeOverdue(now))
     this.#parts.lag.tick(now)
@@ -125,11 +119,6 @@ export class RangeDriver {
   isForSpareVoter(message: Message): boolean {
     if (!this.#context.raft.isForSpareVoter(message)) return false
     return !message.entries.some(({ type, data }) => type === EntryType.command && needsOwnEntry(firstKind(data) ?? 0))
-  }
-
-  /** @deprecated Use `isForSpareVoter`. */
-  mayDelay(message: Message): boolean {
-    return this.isForSpareVoter(message)
   }
 
   /** Bytes of these entries that need disk space. Control entries need none, nor do deletes while a reserve remains. */
@@ -191,10 +180,7 @@ export class RangeDriver {
     return this.#context.proposals
   }
 
-  /**
-   * Whether the store is a voter, or has been removed only by an entry that may not commit.
-   * @internal
-   */
+  /** Whether the store is a voter, or has been removed only by an entry that may not commit. */
   mayBeVoter(store: StoreId): boolean {
     const configs = [this.config, this.#context.state?.config ?? this.config]
     return configs.some(({ voters, nextVoters }) => [...voters, ...nextVoters].some((one) => one.store === store))
@@ -220,18 +206,12 @@ export class RangeDriver {
     return !closed && raft.term === term && raft.leader !== null && sameMember(raft.leader, leader)
   }
 
-  /**
-   * On the leader: transfers leadership to a fitter voter, unless that was tried a moment ago.
-   * @internal
-   */
+  /** On the leader: transfers leadership to a fitter voter, unless that was tried a moment ago. */
   moveLeadershipAway(nowMs: number, cause: MoveAwayCause): void {
     if (!this.#parts.merge.underWay) this.#parts.membership.moveAway(nowMs, cause)
   }
 
-  /**
-   * Call it for a replica that was found on disk. It does not know what it has missed, or whether it has a leader.
-   * @internal
-   */
+  /** Call it for a replica that was found on disk. It does not know what it has missed, or whether it has a leader. */
   restarted(): void {
     this.#parts.lag.restarted()
     this.#parts.stall.lostLeader(this.#context.nowMs())
@@ -272,10 +252,7 @@ export class RangeDriver {
     this.#context.raft.peerUnreachable(store)
   }
 
-  /**
-   * See `RaftMachine.forgetLeader`.
-   * @internal
-   */
+  /** See `RaftMachine.forgetLeader`. */
   forgetLeader(store: StoreId): void {
     this.#context.raft.forgetLeader(this.#context.nowMs(), store)
     this.#context.schedule()

@@ -99,10 +99,7 @@ export class Range {
     return this.#context.host.coprocessor.isFollowerQuery?.(kind) ?? false
   }
 
-  /**
-   * Whether the command is exempt from write pacing.
-   * @internal
-   */
+  /** Whether the command is exempt from write pacing. */
   isRenewal(kind: number, body: Uint8Array): boolean {
     return this.#context.host.coprocessor.isRenewal?.(kind, body) ?? false
   }
@@ -115,10 +112,7 @@ export class Range {
     return this.#parts.reads.query(kind, body)
   }
 
-  /**
-   * Whether queries wait for the disk, or for a thread to read it on.
-   * @internal
-   */
+  /** Whether queries wait for the disk, or for a thread to read it on. */
   get areReadsSlow(): boolean {
     const { host, machine } = this.#context
     return host.poolReads.isFull || (machine.data?.areReadsSlow ?? false)

@@ -1,8 +1,7 @@
 /** Events counted for metrics. All replicas of a store share one instance, so the totals outlive any replica. */
 export class ReplicaCounters {
   electionsWon = 0
-  /** Optional only because released programs build this object themselves. */
-  electionTimeouts?: number = 0
+  electionTimeouts = 0
   snapshotsSent = 0
   snapshotsInstalled = 0
   snapshotsFailed = 0

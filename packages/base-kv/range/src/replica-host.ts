@@ -132,6 +132,4 @@ export interface BackgroundReading {
   end(): void
   /** Resolves when `bytes` more bytes may be read. */
   pace(bytes: number): Promise<void>
-  /** @deprecated Has no effect. */
-  readonly slowdown?: number
 }

@@ -15,7 +15,7 @@ const reports = (text: string) =>
   text.split(' ').map((one) => {
     const [number = '', digest = '', sources = ''] = one.split(/[:<]/)
     const provenance = sources === '?' ? [] : Array.from(number + sources, (digit) => member(Number(digit)).store)
-    const found = { digest: digest === '!' ? corruptDigest : digest, provenance, log: '' }
+    const found = { digest: digest === '!' ? corruptDigest : digest, provenance }
     return { ...member(Number(number)), index: logIndex(7), ...found }
   })
 
@@ -87,7 +87,6 @@ describe('the verdict on the digests', () => {
     const found = all.map((one, at) => ({
       ...one,
       index: logIndex(7),
-      log: '',
       digest: at === 3 ? 'b' : 'a',
       provenance: counted(at < 47 ? [one.store] : [one.store, all[0]!.store]),
     }))

@@ -45,7 +45,7 @@ export class StoreContext implements SchedulerHost {
     this.deps = deps
     this.storage = deps.storage
     this.logger = deps.log
-    this.peers = deps.transport.statuses ?? new PeerStatuses()
+    this.peers = deps.transport.statuses
     this.electionTimeoutMs = options.range.raft.electionTimeoutMs
     this.snapshotPace = new SnapshotPace(options.snapshotPace ?? defaultSnapshotPace, deps, deps.copyRates)
     const spareDelayMs = Math.min(SPARE_DELAY_MAX_MS, options.range.raft.heartbeatIntervalMs / 5)
@@ -71,7 +71,7 @@ export class StoreContext implements SchedulerHost {
 
   /** The name of a store's node, for messages. Null if it is unknown. */
   nodeOf(store: StoreId): string | null {
-    return store === this.id ? this.options.node : (this.deps.transport.nodeOf?.(store) ?? null)
+    return store === this.id ? this.options.node : this.deps.transport.nodeOf(store)
   }
 
   sendRaft(range: RangeId, messages: readonly Message[]): void {

@@ -19,9 +19,7 @@ export interface StoreOptions {
   readonly range: RangeOptions
   /** Throttling of snapshots in both directions. Default: `defaultSnapshotPace`. */
   readonly snapshotPace?: SnapshotPaceOptions
-  /** @deprecated Only the released constructor reads it, and passes it on as `StoreDeps.copyRates`. */
-  readonly copyRates?: Partial<CopyRates>
-  /** The highest feature level that the store may enable. Default: `LATEST_LEVEL`. Tests lower it to model an earlier release. */
+  /** The highest feature level that the store may enable. Default: `LATEST_LEVEL`. Only tests lower it. */
   readonly supportedLevel?: number | undefined
 }
 
@@ -33,14 +31,14 @@ export interface StoreTransport {
   pullSnapshot(from: StoreId, request: v1.PullSnapshotRequest.$Properties): AsyncIterable<v1.SnapshotChunk>
   /** Stores of that service on other nodes that are connected now. */
   reachable(service: string): readonly StoreId[]
-  /** The records that the transport shares with the node's stores. Without them, each store keeps its own. */
-  readonly statuses?: PeerStatuses
+  /** The records that the transport shares with the node's stores. */
+  readonly statuses: PeerStatuses
   /** The connected stores of that service whose link does not carry appends in time. */
-  slowLinks?(service: string): readonly StoreId[]
+  slowLinks(service: string): readonly StoreId[]
   /** Resolves when `slowLinks` is up to date. */
-  probeLinks?(): Promise<void>
+  probeLinks(): Promise<void>
   /** The name of another store's node. Null if it is unknown. */
-  nodeOf?(store: StoreId): string | null
+  nodeOf(store: StoreId): string | null
 }
 
 /** Carries packed frames, which are cheaper to write and read than protobuf messages. */
@@ -68,7 +66,7 @@ export interface StoreDeps {
   soon(run: () => void): void
   makeCoprocessor(): Coprocessor
   /** The epoch of the cluster that this node has joined. The store accepts no replica of another one. */
-  knownEpoch?(): string | null
+  knownEpoch(): string | null
   /** The live stores of this service, as gossip describes them. */
   gossipedStores(): readonly v1.StoreDescriptor.$Properties[]
   /** Recent utilisation of the main thread or of the CPU limit, from 0 to 1. */

@@ -90,10 +90,7 @@ export class Store {
     return this.#context.scheduler.proposalRounds
   }
 
-  /**
-   * Number of requests with which this store has confirmed its leadership for linearizable reads.
-   * @internal
-   */
+  /** Number of requests with which this store has confirmed its leadership for linearizable reads. */
   get leaderChecksSent(): number {
     return this.#parts.leaderChecks.sent
   }
@@ -103,10 +100,7 @@ export class Store {
     return this.#context.scheduler.cycles
   }
 
-  /**
-   * Holds writes back while compaction is behind, here or on a follower.
-   * @internal
-   */
+  /** Holds writes back while compaction is behind, here or on a follower. */
   get pacer(): Pick<WritePacer, 'mayDelay' | 'delay' | 'delayed' | 'limit'> {
     return this.#parts.pacer
   }
@@ -189,7 +183,7 @@ export class Store {
       attributes,
       leaving,
       lowSpace,
-      slowLinks: transport.slowLinks?.(name) ?? [],
+      slowLinks: transport.slowLinks(name),
       level: storage.level,
       statistics,
       hlc,
@@ -216,7 +210,7 @@ export class Store {
     const { timers, transport } = this.#context.deps
     await new Promise<void>((resolve) => {
       const cancel = timers.after(Math.min(timeoutMs, PROBE_MS_MAX), resolve)
-      void Promise.all([this.#syncs.run(), this.#syncs.runOnData(), transport.probeLinks?.()]).then(
+      void Promise.all([this.#syncs.run(), this.#syncs.runOnData(), transport.probeLinks()]).then(
         () => (cancel(), resolve()),
       )
     })
@@ -314,10 +308,7 @@ export class Store {
     this.handleFrame(messages)
   }
 
-  /**
-   * Like `receive`, but also takes the decoded messages of a packed frame.
-   * @internal
-   */
+  /** Like `receive`, but also takes the decoded messages of a packed frame. */
   handleFrame(messages: readonly Incoming[]): void {
     if (!this.#context.closed) this.#context.scheduler.guard(() => this.#receive(messages))
   }
@@ -402,7 +393,6 @@ export class Store {
   /**
    * The connections to and from `store` have both closed, so its process has probably ended. The ranges that it leads elect
    * another leader at once, if a majority sees the same. Never call it for a store that may serve lease reads.
-   * @internal
    */
   peerClosed(store: StoreId): void {
     const { closed, scheduler, ranges, hibernation, deps } = this.#context
@@ -434,10 +424,7 @@ export class Store {
     this.#context.descriptorChanged()
   }
 
-  /**
-   * The fittest voters of a range that this store leads, if they are fitter than this store.
-   * @internal
-   */
+  /** The fittest voters of a range that this store leads, if they are fitter than this store. */
   successors(range: Range): readonly StoreId[] {
     return this.#parts.successors.of(range, false)[0] ?? []
   }

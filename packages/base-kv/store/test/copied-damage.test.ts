@@ -89,15 +89,6 @@ async function expectRepaired(cluster: StoreCluster, diverged: StoreNode): Promi
   await until('the diverged replica is replaced', () => holdsKey(diverged))
 }
 
-/** Makes a node's snapshots and reports those of a release that knows no provenance. */
-function actAsEarlierRelease(cluster: StoreCluster, node: StoreNode): void {
-  cluster.onChunk = ({ from, chunk }) => void (from === node && (chunk.provenance = new Uint8Array(0)))
-  cluster.filter = ({ from, message }) => {
-    if (from === node && message.type === peerMessageType('checkReport')) message.round = 0
-    return true
-  }
-}
-
 test('a replica and its copy do not outvote an intact one, even after a crash', async () => {
   const [cluster, , b, c] = await start()
   const d = await cluster.add().start()
@@ -171,36 +162,13 @@ test('a merged replica is a copy if its right part is one', async () => {
   await expectEven(cluster, b)
 })
 
-test('a copy from an earlier release may be a copy of any replica', async () => {
+test('a copy without a provenance may be a copy of any replica', async () => {
   const [cluster, , b, c] = await start()
   const d = await cluster.add().start()
   loseKey(c)
   cluster.onChunk = ({ chunk }) => void (chunk.provenance = new Uint8Array(0))
   await move(cluster, c, [b, c, d])
   await expectEven(cluster, b)
-})
-
-test('so may a replica that runs an earlier release', async () => {
-  const [cluster, a, b, c] = await start()
-  await lead(cluster, KEY, a)
-  actAsEarlierRelease(cluster, c)
-  loseKey(a)
-  loseKey(c)
-  await expectEven(cluster, b)
-})
-
-test('a leader of an earlier release, which compares the bytes after the digests, finds no two replicas alike', async () => {
-  const [cluster, a, b, c] = await start()
-  const [d, e] = [await cluster.add().start(), await cluster.add().start()]
-  await move(cluster, c, [a, b, c, d, e])
-  await lead(cluster, KEY, a)
-  const logs: string[] = []
-  cluster.filter = ({ message: { type, body } }) => {
-    if (type === peerMessageType('checkReport') && body.length > 0) logs.push(Buffer.from(body).toString('hex', 32, 64))
-    return true
-  }
-  await check(cluster)
-  expect([logs.length, new Set(logs).size]).toEqual([4, 4])
 })
 
 test('a diverged source is replaced if the others are independent of each other', async () => {
@@ -211,12 +179,12 @@ test('a diverged source is replaced if the others are independent of each other'
   await expectRepaired(cluster, c)
 })
 
-test.each(['this release', 'an earlier release'])(
-  'a copy from %s is a witness once a check has passed, also after a restart',
-  async (release) => {
+test.each(['with', 'without'])(
+  'a copy %s a provenance is a witness once a check has passed, also after a restart',
+  async (provenance) => {
     const [cluster, , b, c] = await start()
     const d = await cluster.add().start()
-    if (release !== 'this release') cluster.onChunk = ({ chunk }) => void (chunk.provenance = new Uint8Array(0))
+    if (provenance === 'without') cluster.onChunk = ({ chunk }) => void (chunk.provenance = new Uint8Array(0))
     await move(cluster, c, [b, c, d])
     await check(cluster)
     await d.stop()

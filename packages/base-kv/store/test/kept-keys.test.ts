@@ -24,7 +24,6 @@ import {
   test,
 } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit'
-import { peerMessageType } from '../src/transport/peer-messages.ts'
 import { carries, isAbout, putLetters } from './reshaping.ts'
 
 /** Longer than replica GC takes to ask and to retry. */
@@ -206,31 +205,6 @@ describe('a follower that missed a split', () => {
     late.disk.fill('low')
     await late.start()
     await converged(c)
-  })
-
-  describe('with leaders of an earlier release, whose notices have no body', () => {
-    const withoutBody = ({ message }: Delivery): boolean => {
-      if (message.type === peerMessageType('absorbedNotice')) message.body = new Uint8Array(0)
-      return true
-    }
-
-    test('keeps the keys while it waits for the right half', async () => {
-      const { c, late, left } = await missSplit()
-      c.filter = (delivery) => withoutBody(delivery) && onlySnapshotsOf(late, left)(delivery)
-      await late.start()
-      await sleep(SETTLE_MS)
-      expect(await copyAt(late, 'z')).toBe('1')
-      c.filter = withoutBody
-      await converged(c)
-    })
-
-    test('catches up if the right half has left its store', async () => {
-      const { c, leader, other, late } = await missSplit()
-      await setVoters(c, 'z', [leader, other])
-      c.filter = withoutBody
-      await late.start()
-      await until('it has only the left half', () => !late.rangeAt('z'))
-    })
   })
 })
 

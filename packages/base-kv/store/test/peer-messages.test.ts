@@ -1,4 +1,4 @@
-/** The wire form of each peer message is the one that earlier releases send and read. */
+/** The wire form of each peer message is fixed, because nodes of two releases exchange them during an upgrade. */
 import { expect, test } from '@jest/globals'
 import { rangeId, storeId } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'

@@ -12,7 +12,7 @@ export interface NodeConfig {
     /** How many nodes the machine runs from this configuration. */
     readonly processes?: number
   }
-  /** @internal The machine's further nodes. Absent except on the first node, whose readiness covers them. */
+  /** The machine's further nodes. Absent except on the first node, whose readiness covers them. */
   readonly siblings?: readonly { readonly name: string; readonly address: string }[]
   readonly cluster: {
     readonly name: string

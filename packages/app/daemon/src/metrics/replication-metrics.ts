@@ -18,7 +18,7 @@ export function replicationMetrics(stores: ReadonlyMap<string, Store>): MetricFa
       [
         'base_kv_election_timeouts_total',
         'Times that a replica on this node heard from no leader for an election timeout, or lost its connections to the leader',
-        ({ counters }) => counters.electionTimeouts ?? 0,
+        ({ counters }) => counters.electionTimeouts,
       ],
       [
         'base_kv_snapshots_sent_total',

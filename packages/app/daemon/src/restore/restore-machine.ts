@@ -45,7 +45,7 @@ export interface RestoreProgress {
 /** The same on each of the nodes. */
 export interface RestoredCluster {
   readonly nodes: readonly string[]
-  /** @internal By node name. Absent if the nodes have no zones or machines. */
+  /** By node name. Absent if the nodes have no zones or machines. */
   readonly places?: ReadonlyMap<string, NodePlace>
   /** A time after the old cluster has stopped. */
   readonly atMs: number

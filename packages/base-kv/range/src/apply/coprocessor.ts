@@ -65,13 +65,9 @@ export interface RangeReader {
   getStored?(key: Key): StoredValue | undefined
   /**
    * Whether the store's gets have recently waited for the disk. Absent in the reader that `reset` gets, which never waits.
-   * @internal
    */
   readonly areReadsSlow?: boolean
-  /**
-   * See the function `whenLoaded`. Absent wherever `areReadsSlow` is.
-   * @internal
-   */
+  /** See the function `whenLoaded`. Absent wherever `areReadsSlow` is. */
   whenLoaded?<T>(keys: readonly Key[], read: () => T | Promise<T>): T | Promise<T>
   /** A consistent view for scans; the caller closes it. With `span`, it is cheaper, and valid only for the pairs in that. */
   readView(span?: Boundary): RangeView
@@ -160,16 +156,12 @@ export interface Coprocessor {
    * must precede the first write (asserted). Throw `unknownCommand` for a kind from a later release.
    */
   mutate(kind: number, body: Uint8Array, state: RangeWriter): Uint8Array | KvError
-  /**
-   * Whether commands of this kind may read pairs, and so are worth a `rehearse`. Absent means false.
-   * @internal
-   */
+  /** Whether commands of this kind may read pairs, and so are worth a `rehearse`. Absent means false. */
   mayRead?(kind: number): boolean
   /**
    * Gets from `state` the keys that `mutate` would, so that the range can load them first. `state` discards writes and hooks, and
    * shows keys as absent until they are loaded. This may run any number of times and may throw, but must change nothing else.
    * Absent if no command reads pairs.
-   * @internal
    */
   rehearse?(kind: number, body: Uint8Array, state: RangeWriter): void
   /**
@@ -195,7 +187,6 @@ export interface Coprocessor {
   /**
    * Whether the command only keeps something from expiring, so that write pacing must not delay it. Called before `check`.
    * Absent means false.
-   * @internal
    */
   isRenewal?(kind: number, body: Uint8Array): boolean
   /**

@@ -95,7 +95,7 @@ export class ReplicaCheck {
     this.#digested = { term: entry.term, verHigh: this.#context.state?.ver.high }
     if (this.#closed || this.#reading || !host.reading.begin()) return
     const data = storage.data.range(id)
-    const report = { ...this.#context.self, index: entry.index, provenance: data.provenance, log: '' }
+    const report = { ...this.#context.self, index: entry.index, provenance: data.provenance }
     this.#sendReport({ ...report, digest: '' })
     this.#reading = this.#read(data.readView(), report).finally(() => {
       host.reading.end()
@@ -120,11 +120,6 @@ export class ReplicaCheck {
     // Keys that a snapshot or a merge has brought since the digest were not compared.
     const wasCompared = this.#digested?.term === entry.term && this.#digested.verHigh === state?.ver.high
     if (!differ && wasCompared) storage.data.range(id).setProvenance?.([self.store])
-  }
-
-  /** @deprecated Use `startDigest`. */
-  seal(entry: Entry): void {
-    this.startDigest(entry)
   }
 
   hear(report: ReplicaReport): void {
@@ -226,8 +221,7 @@ const isStable = ({ state, merge }: ReplicatedState): boolean => state === 'Norm
 const spread = (range: RangeId): number => createHash('sha256').update(range).digest().readUInt32BE() / 2 ** 32
 
 /**
- * The body of RangeCommand.digest: version u8 = 1, then a u64, little-endian. Releases up to 0.4.0 also hash their log from that
- * index on.
+ * The body of RangeCommand.digest: version u8 = 1, then a u64, little-endian, which no replica uses any more.
  */
 function encodeDigestCommand(logFrom: number): Uint8Array {
   const out = new Uint8Array(9)

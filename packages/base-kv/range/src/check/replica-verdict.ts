@@ -12,8 +12,6 @@ export interface ReplicaReport extends Member {
   readonly digest: string
   /** Absent means unknown. */
   readonly provenance?: Provenance | undefined
-  /** @deprecated Is always empty. */
-  readonly log: string
 }
 
 /** Reported instead of a digest by a replica that failed a checksum. */

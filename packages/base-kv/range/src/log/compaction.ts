@@ -4,7 +4,7 @@
  * what the leader keeps, because any of them may lead next.
  */
 import { type LogIndex, logIndex, type RangeId } from '@base-kv/base'
-import type { RaftMachine, RaftStatus, ReleasedRaftMachine } from '@base-kv/raft'
+import type { RaftMachine, RaftStatus } from '@base-kv/raft'
 import type { Storage } from '@base-kv/storage'
 import { logBytesMaxOf, logBytesSoftOf } from './log-budget.ts'
 
@@ -62,7 +62,7 @@ export function compactLog(
   range: RangeId,
   options: CompactionOptions,
   of: {
-    readonly raft: Partial<ReleasedRaftMachine> & Pick<RaftMachine, 'lastIndex' | 'status' | 'compact'>
+    readonly raft: Pick<RaftMachine, 'lastIndex' | 'status' | 'compact'>
     readonly storage: Storage
     readonly nowMs: number
     readonly dataBytes?: number

@@ -18,21 +18,19 @@ export interface ReplicaTarget {
 /** What the task needs of the range. */
 export interface ReplicaChangeHost {
   /** The size of the range, which sets how long the change may make no progress. */
-  readonly dataBytes?: number
+  readonly dataBytes: number
   /** The progress of the range's snapshots, whichever replica sends them. */
   sendProgress(): SendProgress
   status(): RaftStatus
   changeMembers(target: ReplicaTarget): ChangeResult
-  /** @deprecated Not called: Raft hands over once the leader's removal is committed. */
-  transferLeader?(target: StoreId): void
   /** Whether the member's store has reported that the replica is permanently lost. */
   isGone(member: Member): boolean
   /** Whether the member lags in time or bytes. */
-  lags?(store: StoreId): boolean
+  lags(store: StoreId): boolean
   /** Why the change must end before it promotes its new voters, or null. */
   cancellation(): KvError | null
   /** The name of the store's node, for error messages. */
-  nodeOf?(store: StoreId): string | null
+  nodeOf(store: StoreId): string | null
   /** Resolves after the range's next Ready cycle or tick. */
   nextTurn(): Promise<void>
   nowMs(): number
@@ -76,10 +74,10 @@ export function checkReplicaTarget(target: ReplicaTarget): KvError | null {
 export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTarget): Promise<void> {
   const bad = checkReplicaTarget(target)
   if (bad) throw bad
-  const timeoutMs = rangeReadTimeMaxMs(host.dataBytes ?? 0)
+  const timeoutMs = rangeReadTimeMaxMs(host.dataBytes)
   const isOverdue = progressDeadline(host, timeoutMs, SNAPSHOTS_PER_VOTER_MAX * target.voters.length)
   const timedOut = `timed out after ${Math.round(timeoutMs / 60_000)} minutes`
-  const label = ({ store }: Member): string => storeLabel(store, host.nodeOf?.(store))
+  const label = ({ store }: Member): string => storeLabel(store, host.nodeOf(store))
   const wait = async (done: (status: RaftStatus) => boolean, what: string): Promise<void> => {
     for (;;) {
       const status = host.status()
@@ -111,7 +109,7 @@ export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTar
           throw new NewReplicaFailed(`${label(member)} is unreachable`, 'is the node running?')
         }
       }
-      return stores.every((store) => hasCaughtUp(status, store) && !host.lags?.(store))
+      return stores.every((store) => hasCaughtUp(status, store) && !host.lags(store))
     }, what)
   }
   const change = async (next: ReplicaTarget, what: string): Promise<void> => {

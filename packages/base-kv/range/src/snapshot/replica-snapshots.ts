@@ -77,7 +77,6 @@ export class ReplicaSnapshots {
 
   /**
    * Whether the outgoing snapshots get the rate of repair: the range lacks a working voter, or its writes outrun the copy.
-   * @internal
    */
   get isUrgent(): boolean {
     const { id, closed, host } = this.#context
@@ -86,37 +85,28 @@ export class ReplicaSnapshots {
 
   /**
    * The lowest index of a snapshot that is being sent, here or as reported to this leader. The log after it must be kept.
-   * @internal
    */
   get pulledIndex(): LogIndex | null {
     return this.#remote.oldest('oldestIndex', this.outgoing.oldestIndex, this.#context.nowMs())
   }
 
-  /**
-   * The same for the snapshots that their receivers may still be installing.
-   * @internal
-   */
+  /** The same for the snapshots that their receivers may still be installing. */
   get sentIndex(): LogIndex | null {
     return this.#remote.oldest('oldestSentIndex', this.outgoing.oldestSentIndex, this.#context.nowMs())
   }
 
-  /** @internal */
   get sendProgress(): SendProgress {
     const [own, remote] = [this.outgoing.progress, this.#remote.progress]
     return { begun: own.begun + remote.begun, atMs: Math.max(own.atMs, remote.atMs) }
   }
 
-  /**
-   * @returns null if this replica does not lead
-   * @internal
-   */
+  /** @returns null if this replica does not lead */
   onReport(from: StoreId, report: SendReport): SendAdvice | null {
     if (!this.#context.isLeader) return null
     this.#remote.add(from, report, this.#context.nowMs())
     return this.#currentAdvice()
   }
 
-  /** @internal */
   onAdvice(from: StoreId, advice: SendAdvice): void {
     if (from === this.#context.leader && this.#reportDueMs !== null) this.#advice = advice
   }

@@ -105,10 +105,7 @@ export class SnapshotIn {
     return this.#pull !== null
   }
 
-  /**
-   * Empty unless a snapshot has been arriving for a while.
-   * @internal
-   */
+  /** Empty unless a snapshot has been arriving for a while. */
   statistics(): RangeStatistics {
     return (this.#pull && this.#progress?.statistics(this.#host.nowMs())) ?? {}
   }
@@ -154,21 +151,6 @@ export class SnapshotIn {
     this.#closed = true
     this.#pull?.abort(failure)
     await this.#pull?.ended
-  }
-
-  /** @deprecated Use `abortIfStalled`. */
-  giveUpWhenStalled(nowMs: number, leader: StoreId | null = null): void {
-    this.abortIfStalled(nowMs, leader)
-  }
-
-  /** @deprecated Use `discard`. */
-  giveUpThis(failure: KvError): void {
-    this.discard(failure)
-  }
-
-  /** @deprecated Use `close`. */
-  giveUp(failure: KvError): Promise<void> {
-    return this.close(failure)
   }
 
   async #run(pull: Pull, offered: SnapshotMeta): Promise<void> {

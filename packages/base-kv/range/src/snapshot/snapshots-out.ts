@@ -80,7 +80,6 @@ export class SnapshotsOut {
     return this.#open.size
   }
 
-  /** @internal */
   get progress(): SendProgress {
     return { begun: this.#newest, atMs: this.#progressMs }
   }

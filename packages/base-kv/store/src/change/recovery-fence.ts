@@ -75,7 +75,7 @@ export class RecoveryFence {
     if (range && generationOf(range.self.replica) >= generation) return
     this.#fencedBy.set(id, by)
     if (!range) return
-    const reporter = storeLabel(by, this.#context.deps.transport.nodeOf?.(by))
+    const reporter = storeLabel(by, this.#context.deps.transport.nodeOf(by))
     this.#replicas.markCorrupt(range, `${reporter} reports that the range was recovered without this replica`)
   }
 }

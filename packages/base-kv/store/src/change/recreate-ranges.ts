@@ -108,7 +108,7 @@ export class RangeRecreator {
 
   #vacancy({ epoch, spans }: LostKeys): Vacancy {
     const { options, deps } = this.#context
-    if (!this.#replicas.epoch.admits(rangeId(BigInt(epoch), 0n), deps.knownEpoch?.())) {
+    if (!this.#replicas.epoch.admits(rangeId(BigInt(epoch), 0n), deps.knownEpoch())) {
       throw new KvError('BadRequest', `${options.name} on node ${options.node} does not belong to epoch ${epoch}`, {
         hint: 'see `base-kv status`',
       })

@@ -56,7 +56,7 @@ export class PeerStatus {
   /** The highest feature level that it has announced. That is durable, so it outlasts a restart. */
   level: number = FIRST_LEVEL
 
-  /** The connection broke or the peer restarted, perhaps as an earlier release or with more space. It reports again. */
+  /** The connection broke or the peer restarted, perhaps with more space. It reports again. */
   forgetReports(): void {
     this.repliedMs = Number.NEGATIVE_INFINITY
     this.space = SpaceState.enough

@@ -105,7 +105,7 @@ export class WritePacer {
     if (this.isInDeepDebt) this.#giveUpLeaderships(nowMs)
   }
 
-  /** The fields of a heartbeat reply. 0 is no limit, which is also what earlier releases send. */
+  /** The fields of a heartbeat reply. 0 is no limit. */
   report(nowMs: number): { readonly writeLimit: number; readonly writers: number } {
     // The replicas of this store may have been hibernating, and it then rarely ticks.
     this.tick(nowMs)

@@ -7,7 +7,7 @@
  * The reply repeats the request's number and process ID, so a late one cannot confirm later reads, even after a restart.
  *
  * Each range has at most one request in flight. After a failed or late one, reads go to the leader until a request without reads
- * succeeds in time. That includes leaders of earlier releases, which never reply. Timers affect only which path a read takes.
+ * succeeds in time. Timers affect only which path a read takes.
  */
 import { type LogIndex, logIndex, sameBytes, type StoreId } from '@base-kv/base'
 import type { Range } from '@base-kv/range'

@@ -6,8 +6,7 @@
  * A late reply cannot confirm later reads: request IDs are unique within a process, and a restarted one leads in new terms.
  *
  * Each peer has at most one request in flight, so batches grow with the load. Frequent reads ask only as many voters as
- * the quorum needs, the fastest first. Whenever that fails, a range falls back to its own heartbeat round. That includes
- * peers of earlier releases, which never reply.
+ * the quorum needs, the fastest first. Whenever that fails, a range falls back to its own heartbeat round.
  */
 import type { StoreId } from '@base-kv/base'
 import type { Member } from '@base-kv/raft'

@@ -8,7 +8,7 @@
  * Nothing is stored: the replica stays as it is, and a restart asks again. See docs/internals/split.md.
  *
  * The store does not know the other range's ID, so it sends the query of replica GC with the key and an unused range ID.
- * Leaders of every release answer that another range owns the key.
+ * The leader of the key's range answers with that range.
  */
 import {
   type Boundary,
@@ -27,8 +27,6 @@ import type { RangeIndex } from './range-index.ts'
 
 /** A query cannot name the empty key. That key never leaves the first range. */
 const LOWEST_KEY = Uint8Array.of(0)
-/** An empty replica without a leader for longer than this, in election timeouts, is not about to get a snapshot. */
-const SILENT_ELECTION_TIMEOUTS = 10
 
 /** What is known about the keys of one replica. */
 interface Hold {
@@ -42,25 +40,17 @@ interface Hold {
 interface Query {
   readonly id: RangeId
   readonly key: Uint8Array
-  /** The next key at which the replica's log has a split, or null. */
-  readonly nextSplit: Uint8Array | null
   sentMs: number
-}
-
-interface LocalReplicas {
-  readonly index: RangeIndex
-  /** The replicas that are being created, destroyed or reopened. */
-  readonly inTransition: ReadonlySet<RangeId>
 }
 
 export class KeptKeys {
   readonly #context: StoreContext
-  readonly #replicas: LocalReplicas
+  readonly #index: RangeIndex
   readonly #holds = new Map<Range, Hold>()
 
-  constructor(context: StoreContext, replicas: LocalReplicas) {
+  constructor(context: StoreContext, index: RangeIndex) {
     this.#context = context
-    this.#replicas = replicas
+    this.#index = index
   }
 
   /**
@@ -70,12 +60,10 @@ export class KeptKeys {
   mayDiscard(range: Range, replacement?: Boundary): boolean {
     const { boundary } = range
     if (!boundary) return true
-    const { areApplying, splitKeys } = range.admin.commitReshapes()
-    if (areApplying) return false
+    if (range.admin.commitReshapes().areApplying) return false
     const key = this.#firstKept(range, boundary, [...(replacement ? [replacement] : []), ...this.#released(range)])
     if (key === null) return true
-    const [nextSplit = null] = splitKeys.filter((split) => compareKeys(split, key) > 0).sort(compareKeys)
-    this.#ask(range, key, nextSplit)
+    this.#ask(range, key)
     return false
   }
 
@@ -85,21 +73,20 @@ export class KeptKeys {
   }
 
   /**
-   * Takes the answer to a query. `owner` is null if an earlier release sent it.
+   * Takes the answer to a query.
    * @returns the replica whose keys it released, if any
    */
-  receive(queryId: RangeId, owner: KeyOwner | null): Range | undefined {
+  receive(queryId: RangeId, owner: KeyOwner): Range | undefined {
     for (const [range, hold] of this.#holds) {
       const { query } = hold
       if (query?.id !== queryId) continue
-      const isNeeded = owner ? owner.isVoter && owner.id !== range.id : this.#awaitsHalf()
-      if (isNeeded) {
+      if (owner.isVoter && owner.id !== range.id) {
         this.#logOnce(range, hold, owner)
         return undefined
       }
-      // Without a boundary, each logged split needs an answer of its own. The owner has committed an entry, so a majority
-      // of its voters has its data. No other right half can count on this replica, which has not logged its split.
-      hold.released.push({ start: query.key, end: owner ? owner.end : query.nextSplit })
+      // The owner has committed an entry, so a majority of its voters has its data. No other right half can count on this
+      // replica, which has not logged its split.
+      hold.released.push({ start: query.key, end: owner.end })
       hold.query = null
       return range
     }
@@ -133,27 +120,17 @@ export class KeptKeys {
   }
 
   #newerAt(range: Range, key: Uint8Array): Boundary | null {
-    const newest = this.#replicas.index.find(key)
+    const newest = this.#index.find(key)
     return newest && newest.ver.high > range.ver.high ? newest.boundary : null
   }
 
-  /** Whether an empty replica of a right half may be about to get a snapshot. */
-  #awaitsHalf(): boolean {
-    // The heartbeat that confirmed the sender's leadership may only now be creating that replica.
-    if (this.#replicas.inTransition.size > 0) return true
-    const silentMs = SILENT_ELECTION_TIMEOUTS * this.#context.electionTimeoutMs
-    return [...this.#context.ranges.values()].some(
-      ({ boundary, self, driver }) => boundary === null && self.replica === 1 && driver.leaderlessMs < silentMs,
-    )
-  }
-
-  #ask(range: Range, key: Uint8Array, nextSplit: Uint8Array | null): void {
+  #ask(range: Range, key: Uint8Array): void {
     const { storage, deps, electionTimeoutMs } = this.#context
     const lastIndex = storage.log.lastIndex(range.id)
     const hold = this.#holdOf(range) ?? { lastIndex, released: [], query: null, isLogged: false }
     this.#holds.set(range, hold)
     if (!hold.query || compareKeys(hold.query.key, key) !== 0)
-      hold.query = { id: this.#unusedId(range), key, nextSplit, sentMs: Number.NEGATIVE_INFINITY }
+      hold.query = { id: this.#unusedId(range), key, sentMs: Number.NEGATIVE_INFINITY }
     const nowMs = deps.clock.monotonicMs()
     if (nowMs - hold.query.sentMs < electionTimeoutMs / 2) return
     if (hold.query.sentMs > Number.NEGATIVE_INFINITY) this.#logOnce(range, hold, null)

@@ -1,6 +1,6 @@
 /**
- * The `owner` of an `absorbedNotice`, which describes the range that owns the queried key. Releases up to 0.2.0 send none
- * and ignore it.
+ * The `owner` of an `absorbedNotice`, which describes the range that owns the queried key. It is empty if the query
+ * named no key.
  *
  *   range ID (16 bytes), flags u8 (1: the receiver's store is a voter), end key (what is left; empty if unbounded)
  */

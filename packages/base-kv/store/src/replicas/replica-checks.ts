@@ -3,6 +3,7 @@
  * time. Also throttles the checks' scans and carries their reports.
  */
 import { limits, type StoreId } from '@base-kv/base'
+import { capabilities } from '@base-kv/landscape'
 import type { BackgroundReading, Range, ReplicaReport } from '@base-kv/range'
 import { decodeProvenance, encodeProvenance, unknownProvenance } from '@base-kv/storage'
 import type { PeerMessage } from '../transport/peer-messages.ts'
@@ -65,20 +66,16 @@ export class ReplicaChecks implements BackgroundReading {
 
   // ---- reports -------------------------------------------------------------------------------------------------------------
 
-  /**
-   * The provenance follows the digest. Releases up to 0.4.0 have a digest of their log there, and let two replicas outvote a
-   * third only if it matches. A provenance begins with the replica's own store, so such a leader never counts a newer replica.
-   */
+  /** The provenance follows the digest. */
   report(range: Range, to: StoreId, { replica, index, digest, provenance = unknownProvenance }: ReplicaReport): void {
+    const { hasProvenance } = capabilities
     const digests = Buffer.concat(digest === '' ? [] : [Buffer.from(digest, 'hex'), encodeProvenance(provenance)])
-    this.#context.send(to, 'checkReport', { range: range.id, fromReplica: replica, index, digests, hasProvenance: 1 })
+    this.#context.send(to, 'checkReport', { range: range.id, fromReplica: replica, index, digests, hasProvenance })
   }
 
-  onReport(store: StoreId, { range, fromReplica, index, digests, hasProvenance }: PeerMessage<'checkReport'>): void {
+  onReport(store: StoreId, { range, fromReplica, index, digests }: PeerMessage<'checkReport'>): void {
     const digest = Buffer.from(digests.subarray(0, DIGEST_BYTES)).toString('hex')
-    const provenance = hasProvenance ? decodeProvenance(digests.subarray(DIGEST_BYTES)) : unknownProvenance
-    this.#context.ranges
-      .get(range)
-      ?.driver.check.hear({ store, replica: fromReplica, index, digest, provenance, log: '' })
+    const provenance = decodeProvenance(digests.subarray(DIGEST_BYTES))
+    this.#context.ranges.get(range)?.driver.check.hear({ store, replica: fromReplica, index, digest, provenance })
   }
 }

@@ -148,8 +148,9 @@ export class ReplicaGc {
     this.#destroyRemoved(range, toReplica)
   }
 
-  onAbsorbed({ range: id, toReplica, owner }: PeerMessage<'absorbedNotice'>): void {
-    const released = this.#replicas.kept.receive(id, decodeOwner(owner))
+  onAbsorbed({ range: id, toReplica, owner: body }: PeerMessage<'absorbedNotice'>): void {
+    const owner = decodeOwner(body)
+    const released = owner && this.#replicas.kept.receive(id, owner)
     if (!released) this.#destroyAbsorbed(id, toReplica)
     else if (this.#removed.has(released)) this.#destroyOrKeep(released)
   }

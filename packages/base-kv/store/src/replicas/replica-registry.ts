@@ -50,7 +50,7 @@ export class ReplicaRegistry {
   constructor(context: StoreContext, createHost: () => RangeDeps) {
     this.#context = context
     this.#createHost = createHost
-    this.kept = new KeptKeys(context, { index: this.index, inTransition: this.#inTransition })
+    this.kept = new KeptKeys(context, this.index)
   }
 
   get ranges(): ReadonlyMap<RangeId, Range> {
@@ -145,7 +145,7 @@ export class ReplicaRegistry {
       return
     }
     if (!CREATES_REPLICA.has(message.type)) return
-    if (!this.epoch.admits(id, this.#context.deps.knownEpoch?.())) return
+    if (!this.epoch.admits(id, this.#context.deps.knownEpoch())) return
     this.epoch.hold(id)
     void this.#exclusively(id, () => this.#createEmpty(id, message, corrupt))
   }

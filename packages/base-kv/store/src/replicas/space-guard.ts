@@ -4,7 +4,7 @@
  * A store that is low on space notifies its peers. Their leaders then reject writes whose quorum would need such a
  * store, which keeps the replicas in step, so deletes still commit. If the other stores form a quorum, writes continue,
  * and the store protects itself: once its space is critical, it drops appends other than deletes and control entries.
- * Raft treats that as message loss. This also works against leaders of earlier releases, which ignore the notices.
+ * Raft treats that as message loss.
  */
 import { limits, type RangeId, type StoreId } from '@base-kv/base'
 import type { Message } from '@base-kv/raft'

@@ -3,8 +3,8 @@
  * it leads that peer. The reply says which of them the peer does not follow. Neither side runs a Ready cycle for a range
  * unless there is something to apply or to resend.
  *
- * A peer's ranges are listed only while it replies. Until then, and for releases up to 0.2.0, which never reply, the message
- * is empty and each range sends its own heartbeats.
+ * A peer's ranges are listed only while it replies. Until then, the message is empty and each range sends its own
+ * heartbeats.
  */
 import type { StoreId } from '@base-kv/base'
 import { currentSyncMs } from '@base-kv/range'

@@ -50,8 +50,6 @@ export interface CopyRates {
   readonly repairBytesPerSecond: number
   /** For backups and consistency checks. */
   readonly scanBytesPerSecond: number
-  /** @deprecated Is never called: the rates do not depend on the CPU limit. */
-  readonly limitCores?: () => number
 }
 
 export const noCopyRates: CopyRates = { copyBytesPerSecond: 0, repairBytesPerSecond: 0, scanBytesPerSecond: 0 }

@@ -1,9 +1,9 @@
 /**
  * The messages that stores exchange beside those of the Raft core. To add one, add a row here and a handler in
- * peer-handlers.ts. An earlier release drops a type that it does not know, so the sender must cope without a reply.
+ * peer-handlers.ts. During a rolling upgrade, a peer drops a new type, so its sender must cope without a reply.
  *
- * On the wire each is a `RaftMessage`. A row says which of its fields carries each value, and once released may only
- * gain a value whose 0 means what the earlier releases do.
+ * On the wire each is a `RaftMessage`. A row says which of its fields carries each value, and may only gain a value
+ * whose 0 means the behaviour without it.
  */
 import type { LogIndex, RangeId, ReplicaId, StoreId } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'

@@ -5,7 +5,7 @@ import { v1 } from '@base-kv/protocol'
 import { defaultRaftOptions } from '@base-kv/raft'
 import { defaultCompactionOptions } from '@base-kv/range'
 import { openStorage, poolReads } from '@base-kv/storage'
-import { noCopyRates, Store } from '@base-kv/store'
+import { PeerStatuses, noCopyRates, Store } from '@base-kv/store'
 import { seededRandom, until } from '@base-kv/test-kit'
 import { VALUE_BYTES } from '../call-body.ts'
 
@@ -72,9 +72,18 @@ async function openStore(directory: string): Promise<Store> {
       poolReads,
       copyRates: noCopyRates,
       random: seededRandom(1),
-      transport: { send() {}, reachable: () => [], pullSnapshot: fail },
+      transport: {
+        send() {},
+        reachable: () => [],
+        pullSnapshot: fail,
+        statuses: new PeerStatuses(),
+        slowLinks: () => [],
+        probeLinks: async () => {},
+        nodeOf: () => null,
+      },
       soon: (run) => void setImmediate(run),
       makeCoprocessor: () => new KvCoprocessor({ valueBytesMax: VALUE_BYTES }, new KvRuntime({}, deps)),
+      knownEpoch: () => null,
       gossipedStores: () => [],
       loopBusyMs: () => 0,
       loopCpuMs: () => 0,

@@ -6,8 +6,6 @@ export interface Mutant {
   readonly id: string
   /** What the bug does, in a few words. */
   readonly bug: string
-  /** @deprecated No mutant sets it. */
-  readonly catalogue?: string
   readonly edits: readonly Edit[]
   /** The mode that runs it, instead of bare cores. An MQTT service selects complete nodes with brokers. */
   readonly among?: 'liveness' | 'stores' | 'stores-liveness' | 'nodes' | 'data' | 'data-scenarios' | BrokerStore

@@ -48,10 +48,8 @@ export interface Swarm extends LinkOptions {
   readonly membersGapShare: number
   /** The faults end with a power failure, after which a bare majority must commit before the other nodes return. */
   readonly majorityFirst: boolean
-  /** Stores with a lower number take shared heartbeats. The others stand for earlier releases. */
+  /** Stores with a lower number take shared heartbeats. The others never reply to them. */
   readonly sharingStores?: number
-  /** @deprecated Has no effect. */
-  readonly inOrderAppends?: 'shortcut' | 'general' | undefined
 }
 
 function drawSwarm(prng: Prng): Swarm {

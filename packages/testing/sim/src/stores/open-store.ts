@@ -58,6 +58,7 @@ export async function openStore(process: Process, overrides: StoreOverrides = {}
       transport: transportOf(process, machine.world),
       soon: (run) => process.later(random.between(0, plan.pollMs), run),
       makeCoprocessor: () => new AppendingCoprocessor(kv),
+      knownEpoch: () => null,
       gossipedStores: () => [],
       cpuUsage: () => 0,
       loopBusyMs: () => process.loopBusyMs,

@@ -58,6 +58,9 @@ export function transportOf(
       send: (to, frame) => transmit(to, frame, () => unpackFrame(frame).messages),
     },
     statuses,
+    slowLinks: () => [],
+    probeLinks: async () => {},
+    nodeOf: () => null,
     reachable: () => reachableFrom(process),
     pullSnapshot(from, request) {
       if (isDeniedFirstSnapshot(process, request)) throw new KvError('Unreachable', 'the snapshot connection failed')
