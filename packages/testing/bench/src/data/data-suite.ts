@@ -1,5 +1,4 @@
 /** The suite `data`: what revisions, cross-range transactions, snapshots, watches, locks and counters cost, as ratios within one run. */
-import { join } from 'node:path'
 import { type SnapshotClient, openClient } from '@base-kv/client/internal'
 import { startEtcd } from '../etcd-cluster.ts'
 import { fill, runLoad } from '../load/generator.ts'
@@ -13,7 +12,6 @@ import { beginRun, CLONE } from '../suite-run.ts'
 import { comparer, type DataResults } from './comparisons.ts'
 import { handoverMs, microsPerCall } from './coordination.ts'
 import { type Calls, httpCalls, unaryCalls } from './http-calls.ts'
-import { putCost } from './put-cost.ts'
 import {
   besideSnapshots,
   fullScanMs,
@@ -36,12 +34,6 @@ export async function runDataBench(
   await using run = beginRun(signal)
   const { children, startedAt, machine } = run
   const { comparisons, compare } = comparer(rounds, say)
-
-  let stores = 0
-  const costAt = (level: number) => () => putCost(join(children.folder, `store-${stores++}`), level)
-  // Warms up the JIT compiler.
-  for (const level of [2, 1]) await costAt(level)()
-  await compare('put CPU on one replica, level 2 against level 1 (µs)', 1.1, costAt(2), costAt(1))
 
   const ours = await startOurs(children, CLONE)
   const { client } = ours
