@@ -46,7 +46,6 @@ const concurrent = [
   'package',
   'patched-leveldb',
   'peer-encodings',
-  'released-cli',
   'rolling-upgrade',
   'turn-tls-on',
   'wiped-nodes',

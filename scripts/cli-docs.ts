@@ -197,18 +197,6 @@ A transfer to the current leader only updates its pin, and exits with code 0.
 
 By default, this compacts every range of the service on every node. \`--range\` or \`--key\` selects one range, and \`--node\` selects one
 node. The command exits with 1 if any node fails.
-
-## Former names
-
-These still work, but help and completion omit them.
-
-| Former | Current |
-|---|---|
-| \`restore\` | \`backup restore\` |
-| \`inbox\`, \`sub\`, \`retain\` | \`mqtt session\`, \`mqtt subscription\`, \`mqtt retained\` |
-| \`--store SERVICE\` | \`--service SERVICE\` |
-| \`range recover --store NODE\` | \`range recover --node NODE\` |
-| \`mqtt start --cert\`, \`--key\` | \`mqtt start --listener-cert\`, \`--listener-key\` |
 `
 
 const path = new URL('../docs/cli.md', import.meta.url)

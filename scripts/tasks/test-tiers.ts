@@ -103,7 +103,7 @@ export const quickEndToEndFiles: readonly string[] = filesIn('test/e2e', [
 /** The long files of CI. The others run before a release, and when their subject changes. */
 export const longFilesInCi: readonly string[] = [
   // Compatibility.
-  ...filesIn('test/e2e', ['formats', 'released-cli', 'rolling-upgrade', 'peer-encodings'], '.long'),
+  ...filesIn('test/e2e', ['formats', 'rolling-upgrade', 'peer-encodings'], '.long'),
   ...filesIn('test/e2e', ['mixed-brokers', 'mixed-snapshots', 'mqtt-released-broker', 'helm-chart'], '.long'),
   // Faults.
   ...filesIn('test/e2e', ['kill-points', 'chaos'], '.long'),

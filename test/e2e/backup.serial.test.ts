@@ -126,7 +126,7 @@ afterAll(() => folder.remove())
 test('a corrupt backup and a non-empty target are refused with nothing changed', async () => {
   await using nodes = await TestCluster.reserve({ nodes: 1 })
   const data = nodes.dataDir('n1')
-  const restore = (from: string) => nodes.run(['restore', from, '--config', nodes.writeConfig('n1')])
+  const restore = (from: string) => nodes.run(['backup', 'restore', from, '--config', nodes.writeConfig('n1')])
   const broken = join(folder.path, 'broken')
   cpSync(backup, broken, { recursive: true })
   truncateSync(join(broken, '000000.range'), 20)
@@ -174,7 +174,7 @@ test.each(['verify', 'load'])(
 
 test('a restored node that loses a store leaves it to the operator to re-create its keys', async () => {
   await using nodes = await TestCluster.reserve({ nodes: 1, env: allStores })
-  await nodes.ok(['restore', backup, '--config', nodes.writeConfig('n1')])
+  await nodes.ok(['backup', 'restore', backup, '--config', nodes.writeConfig('n1')])
   rmSync(join(nodes.dataDir('n1'), 'stores/retain.store'), { recursive: true })
   nodes.startNode('n1')
   expect(await nodes.kv.get('fixed')).toBeDefined()
@@ -196,7 +196,7 @@ test('a backup taken during transfers, splits and a failover restores one instan
   mkdirSync(join(staging, 'kv.store'), { recursive: true })
   writeFileSync(join(staging, 'restore.pid'), String(2 ** 30))
   expect(await nodes.startNode('n1').ended).toMatchObject({ code: 78 })
-  await nodes.ok(['restore', backup, '--config', nodes.writeConfig('n1')])
+  await nodes.ok(['backup', 'restore', backup, '--config', nodes.writeConfig('n1')])
   nodes.startNode('n1')
   await nodes.ready('n1')
   for (const name of ['n2', 'n3']) nodes.startNode(name)

@@ -34,6 +34,10 @@ describe('wrong usage exits 2', () => {
     [['get', 'k', '--json'], /; use -o json$/m],
     [['get', 'k', '--frobnicate'], /; see `base-kv get --help`/],
     [['put', 'k', 'hex:agon'], /add --literal/],
+    [['restore', 'dir'], /did you mean `base-kv backup restore`\?/],
+    [['inbox', 'list'], /did you mean `base-kv mqtt session`\?/],
+    [['get', 'k', '--store', 'kv.store'], /use --service/],
+    [['mqtt', 'start', '--cert', 'b.crt'], /take --listener-cert/],
     [['ls'], /did you mean scan\?/],
     [['-o', 'json', 'rm', 'k'], /unknown command 'rm'; did you mean del\?/],
     [['range', 'ls'], /did you mean list\?/],
@@ -74,7 +78,7 @@ describe('wrong usage exits 2', () => {
     [['put', 'base64:?', 'v'], /is not base64/],
     [['scan', '--limit', '-1'], /--limit -1/],
     [['cas', 'k', '--value', 'v'], /--expect VALUE or --absent/],
-    [['range', 'recover', '--store', 'n1'], /--accept-data-loss/],
+    [['range', 'recover', '--node', 'n1'], /--accept-data-loss/],
   ])('%j', async (args, text) => expectError(await runCli(args, { inProcess: true }), 2, text))
 
   test.each([

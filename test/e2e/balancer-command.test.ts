@@ -65,7 +65,7 @@ test.each([
   [['enable', 'replica-cont'], 3, /did you mean replica-count\?/],
   [['rules', 'set', 'replica-count', 'votersPerRange=2'], 2, /votersPerRange is 2; expected an odd /],
   [['rules', 'set', 'replica-count', 'votersPerRange'], 2, /"votersPerRange" is not a valid rule/],
-  [['state', 'replica-count', '--store', 'none'], 3, /Store not found: none/],
+  [['state', 'replica-count', '--service', 'none'], 3, /Store not found: none/],
 ])('balancer %j is refused', async (args, code, reason) => {
   const ended = await run(...args)
   expect(ended.stderr).toMatch(/^error [A-Z_]+: .+\n$/)

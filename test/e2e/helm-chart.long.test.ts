@@ -6,7 +6,7 @@ import { parse, parseAllDocuments } from 'yaml'
 import { root } from '../harness/cli.ts'
 import { releasedChart } from '../harness/kubernetes/released-chart.ts'
 import { chart, hasTools, outputOf, runTool, toolEnvironment } from '../harness/kubernetes/tools.ts'
-import { hasRelease, releasesSince } from '../harness/released.ts'
+import { hasRelease, PREVIOUS_RELEASE } from '../harness/released.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
 const PLAIN = { insecure: true }
@@ -304,28 +304,27 @@ test('the chart has the version of the package, which includes it', () => {
     expect(StatefulSet.spec.template.spec.containers[0].image).toEqual(expected)
   })
 
-  for (const { version, commit } of releasesSince('0.2.0')) {
-    ;(hasRelease(commit) ? test : test.skip).each([PLAIN, EVERYTHING, { ...PLAIN, ...RESTORE }])(
-      `renders the same workloads as chart ${version} for %j, also with its defaults as in --reuse-values`,
-      async (given) => {
-        using folder = temporaryFolder()
-        const released = releasedChart(commit, folder.path)
-        const reused = join(folder.path, 'reused')
-        cpSync(chart, reused, { recursive: true })
-        cpSync(join(released, 'values.yaml'), join(reused, 'values.yaml'))
-        const specs = async (directory: string) => {
-          const objects = await render({ ...given, image: { tag: 'same' } }, 'a', 'kv', directory)
-          return ['StatefulSet', 'Job', 'CronJob', 'PersistentVolumeClaim', 'PodDisruptionBudget'].map((kind) => [
-            objects[kind]?.metadata.name,
-            objects[kind]?.spec,
-          ])
-        }
-        const expected = await specs(released)
-        expect(await specs(chart)).toEqual(expected)
-        expect(await specs(reused)).toEqual(expected)
-      },
-    )
-  }
+  const { version, commit } = PREVIOUS_RELEASE
+  ;(hasRelease(commit) ? test : test.skip).each([PLAIN, EVERYTHING, { ...PLAIN, ...RESTORE }])(
+    `renders the same workloads as chart ${version} for %j, also with its defaults as in --reuse-values`,
+    async (given) => {
+      using folder = temporaryFolder()
+      const released = releasedChart(commit, folder.path)
+      const reused = join(folder.path, 'reused')
+      cpSync(chart, reused, { recursive: true })
+      cpSync(join(released, 'values.yaml'), join(reused, 'values.yaml'))
+      const specs = async (directory: string) => {
+        const objects = await render({ ...given, image: { tag: 'same' } }, 'a', 'kv', directory)
+        return ['StatefulSet', 'Job', 'CronJob', 'PersistentVolumeClaim', 'PodDisruptionBudget'].map((kind) => [
+          objects[kind]?.metadata.name,
+          objects[kind]?.spec,
+        ])
+      }
+      const expected = await specs(released)
+      expect(await specs(chart)).toEqual(expected)
+      expect(await specs(reused)).toEqual(expected)
+    },
+  )
 
   test('brokers, monitors and policies are off by default, and enabling them restarts no node', async () => {
     const { mqtt, PodMonitor, NetworkPolicy, StatefulSet } = await render(EVERYTHING)

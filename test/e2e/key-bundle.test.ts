@@ -59,7 +59,7 @@ test.each([
   ['-o yaml --timeout=20s get greeting', 0],
   ['get absent', 3],
   ['get greeting --prefix a', 2],
-  ['get greeting --store unknown', 2],
+  ['get greeting --service unknown', 2],
   ['put 語 value', 0],
   ['scan --prefix greet -o table', 0],
   ['cas greeting --absent --value other', 3],
@@ -82,7 +82,7 @@ test.each(['get', 'import', 'node start --config'])('%s refuses an argument that
 test('other commands do not run from the bundle, even if an argument is the name of one that does', async () => {
   const { env, file } = newCache()
   expect(await baseKv('-o raw balancer state range-split', env)).toMatchObject({ code: 0 })
-  expect(await baseKv('--store get members', env)).toMatchObject({ stderr: expect.not.stringContaining('bundle') })
+  expect(await baseKv('--service get members', env)).toMatchObject({ stderr: expect.not.stringContaining('bundle') })
   expect(fs.existsSync(file)).toBe(false)
 })
 

@@ -41,7 +41,7 @@ test('cluster add, pause, resume and remove, as members and landscape show them'
   const { voters, replicas } = await cluster.range()
   expect(voters).toHaveLength(3)
   expect([...voters, ...replicas].map(({ node }) => node)).not.toContain('n3')
-  expect(await cluster.ok(['range', 'list', '--store', 'dist.worker', '-o', 'json'])).not.toContain('"n3"')
+  expect(await cluster.ok(['range', 'list', '--service', 'dist.worker', '-o', 'json'])).not.toContain('"n3"')
   expect(existsSync(join(cluster.folder, 'n3'))).toBe(false)
   await untilFirstNodeSees(cluster, 'n1 alive, n2 alive, n3 left, n4 alive')
   expect(inWords(JSON.parse(await cluster.ok(['members'])))).toBe('n1 alive, n2 alive, n3 left, n4 alive')

@@ -203,7 +203,8 @@ describe('without users', () => {
     expect((await receivedUpTo(watcher, 'stop/will gone')).slice(0, acknowledged.length)).toEqual(acknowledged)
     await until(
       'the group is empty',
-      async () => !(await cluster.ok(['sub', 'match', 'work'], { inProcess: true })).includes('mqttjs'),
+      async () =>
+        !(await cluster.ok(['mqtt', 'subscription', 'match', 'work'], { inProcess: true })).includes('mqttjs'),
     )
   })
 })
@@ -235,7 +236,7 @@ describe('with users', () => {
   beforeAll(async () => {
     ca = await issueCertificate('first')
     writeFileSync(path('users.yaml'), JSON.stringify({ users }), { mode: 0o640 })
-    const flags = ['--users', path('users.yaml'), '--cert', path('b.crt'), '--key', path('b.key')]
+    const flags = ['--users', path('users.yaml'), '--listener-cert', path('b.crt'), '--listener-key', path('b.key')]
     broker = await startBroker(['tcp', 'tls', 'ws', 'wss'], flags)
     await broker.ready()
   })
@@ -270,7 +271,7 @@ describe('with users', () => {
     expect(await receivedUpTo(alice, 'home/job live')).toEqual(['home/kept r', 'home/job live'])
 
     await alice.publishAsync('bob/kept', 'overwritten', { qos: 1, retain: true })
-    expect(await cluster.ok(['retain', 'get', 'bob/kept'], { inProcess: true })).toMatch(/^r\n?$/)
+    expect(await cluster.ok(['mqtt', 'retained', 'get', 'bob/kept'], { inProcess: true })).toMatch(/^r\n?$/)
   })
 
   test('a user who takes over a session gets neither its queue nor its subscriptions, and leaves its groups', async () => {
@@ -286,7 +287,8 @@ describe('with users', () => {
     expect(await receivedUpTo(bob, 'bob/end live')).toEqual(['bob/end live'])
     await until(
       'it has left the group',
-      async () => !(await cluster.ok(['sub', 'match', 'home/tasks'], { inProcess: true })).includes('taken'),
+      async () =>
+        !(await cluster.ok(['mqtt', 'subscription', 'match', 'home/tasks'], { inProcess: true })).includes('taken'),
     )
   })
 
@@ -302,7 +304,10 @@ describe('with users', () => {
     send(mqttPacket.generate({ cmd: 'unsubscribe', messageId: 9, unsubscriptions: ['home/secret'] }))
     await until(
       'it is unsubscribed',
-      async () => !(await cluster.ok(['sub', 'match', 'home/secret'], { inProcess: true })).includes('unsubscribed'),
+      async () =>
+        !(await cluster.ok(['mqtt', 'subscription', 'match', 'home/secret'], { inProcess: true })).includes(
+          'unsubscribed',
+        ),
     )
     const bob = await as('bob', session)
     await bob.subscribeAsync('bob/end', { qos: 1 })
@@ -336,7 +341,7 @@ describe('with users', () => {
   })
 
   test('a slow TLS handshake has all of mqtt.connectTimeoutMs', async () => {
-    const flags = ['--cert', path('b.crt'), '--key', path('b.key')]
+    const flags = ['--listener-cert', path('b.crt'), '--listener-key', path('b.key')]
     const patient = await startBroker(['tls', 'wss'], flags, { BASE_KV_MQTT_CONNECT_TIMEOUT_MS: '10m' })
     await patient.ready()
     const sockets = Object.values(patient.address).map((one) => connectTcp(Number(one.split(':')[1]), '127.0.0.1'))

@@ -42,7 +42,10 @@ const path = (name: string) => join(cluster.folder, name)
 const run = async (file: string, args: readonly string[]) =>
   (await promisify(execFile)(file, args, { timeout: 90_000 })).stdout
 const startWithAllListeners = () =>
-  startBroker(cluster, { listeners: LISTENERS, flags: ['--cert', path('pki/b.crt'), '--key', path('pki/b.key')] })
+  startBroker(cluster, {
+    listeners: LISTENERS,
+    flags: ['--listener-cert', path('pki/b.crt'), '--listener-key', path('pki/b.key')],
+  })
 
 beforeAll(async () => {
   cluster = await TestCluster.start({ env: allStores })

@@ -27,13 +27,13 @@ test('the command shows what is kept for clients', async () => {
     return code === 0 ? stdout : `${code} ${stderr}`
   }
   const [sub, inboxes, inbox, topics, payload, absent, none] = await Promise.all([
-    run('sub', 'match', 'home/lamp'),
-    run('inbox', 'list', '-o', 'raw'),
-    run('inbox', 'show', 'phone', '-o', 'table'),
-    run('retain', 'list', 'home/+', '-o', 'raw'),
-    run('retain', 'get', 'home/temperature'),
-    run('retain', 'get', 'home/lamp'),
-    run('inbox', 'show', 'nobody'),
+    run('mqtt', 'subscription', 'match', 'home/lamp'),
+    run('mqtt', 'session', 'list', '-o', 'raw'),
+    run('mqtt', 'session', 'show', 'phone', '-o', 'table'),
+    run('mqtt', 'retained', 'list', 'home/+', '-o', 'raw'),
+    run('mqtt', 'retained', 'get', 'home/temperature'),
+    run('mqtt', 'retained', 'get', 'home/lamp'),
+    run('mqtt', 'session', 'show', 'nobody'),
   ])
   expect(JSON.parse(sub!)).toEqual([{ receiver: 'phone', filter: 'home/#', qos: 1, group: null }])
   expect(inboxes).toMatch(/^phone\t/m)
@@ -54,27 +54,30 @@ test('load --mqtt gets every message delivered, and leaves nothing stored', asyn
   expect([received, errors]).toEqual([published, 0])
   await until('nothing of it is stored', async () => {
     const stored = [
-      await json('inbox', 'list'),
-      await json('retain', 'list'),
-      await json('sub', 'match', 'base-kv-load/0000000/state'),
+      await json('mqtt', 'session', 'list'),
+      await json('mqtt', 'retained', 'list'),
+      await json('mqtt', 'subscription', 'match', 'base-kv-load/0000000/state'),
     ]
     return !JSON.stringify(stored).includes('base-kv-load')
   })
 })
 
-test('retain del and inbox del remove a message, and a session with its routes', async () => {
+test('mqtt retained del and mqtt session del remove a message, and a session with its routes', async () => {
   const [client] = await connect(0, 'retired', { clean: false })
   await client.publishAsync('old/state', 'x', { qos: 1, retain: true })
   await client.subscribeAsync(['old/#', '$share/g/old/#'], { qos: 1 })
   await client.endAsync()
   const codes = async () => {
-    const ended = await Promise.all([cli('retain', 'del', 'old/state'), cli('inbox', 'del', 'retired')])
+    const ended = await Promise.all([
+      cli('mqtt', 'retained', 'del', 'old/state'),
+      cli('mqtt', 'session', 'del', 'retired'),
+    ])
     return ended.map(({ code }) => code)
   }
-  expect((await cli('retain', 'del', 'old/#')).stderr).toContain('is a filter')
+  expect((await cli('mqtt', 'retained', 'del', 'old/#')).stderr).toContain('is a filter')
   expect(await codes()).toEqual([0, 0])
   expect(await codes()).toEqual([3, 3])
-  expect(await json('sub', 'match', 'old/state')).toEqual([])
+  expect(await json('mqtt', 'subscription', 'match', 'old/state')).toEqual([])
 })
 
 test('a message of the maximum size is retained, queued and delivered among smaller ones', async () => {
@@ -176,7 +179,10 @@ test('a client whose filters overlap gets each message, and stays', async () => 
   await until('all of them are heard', () => heard.length >= 3)
   expect(heard).toEqual(['roof/door open', 'roof/door shut', 'roof/door open again'])
   expect(both.connected).toBe(true)
-  await until('the acknowledgements are stored', async () => (await json('inbox', 'show', 'both')).queued === 0)
+  await until(
+    'the acknowledgements are stored',
+    async () => (await json('mqtt', 'session', 'show', 'both')).queued === 0,
+  )
   await both.endAsync()
   const [again, rest] = await connect(1, 'both', options)
   await writer.publishAsync('roof/door', 'late', { qos: 1 })
@@ -199,7 +205,7 @@ test('a client that asks for many things at once, the first time that it is ther
   expect(eager.connected).toBe(true)
   expect(heard.sort()).toEqual(filters.map((filter) => `${filter} back`).sort())
   await eager.endAsync()
-  expect((await json('inbox', 'show', 'eager')).subscriptions).toHaveLength(filters.length)
+  expect((await json('mqtt', 'session', 'show', 'eager')).subscriptions).toHaveLength(filters.length)
 })
 
 test('of those who share a subscription one gets each message, at whichever broker', async () => {

@@ -65,7 +65,7 @@ test('range recover, of one range and of all, survives kill -9', async () => {
   await until('no range has a leader', async () => (await cluster.ranges()).every(({ leader }) => leader === null))
 
   const { id } = await cluster.range()
-  const recover = 'range recover --store n1 --accept-data-loss --lost n2,n3'
+  const recover = 'range recover --node n1 --accept-data-loss --lost n2,n3'
   expect(await json(cluster, `${recover} --range ${id}`)).toMatchObject({ id, voters: [{ node: 'n1' }] })
   expect(await json(cluster, `${recover} --all`)).toEqual({ recovered: 2, failed: [] })
   await kill('n1')

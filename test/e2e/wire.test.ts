@@ -52,7 +52,7 @@ describe('limits', () => {
   })
 
   test('a store that no node hosts is wrong usage, not an absent key', async () => {
-    const { code, stderr } = await cluster.run(['get', 'k', '--store', 'kv.sotre'], { inProcess: true })
+    const { code, stderr } = await cluster.run(['get', 'k', '--service', 'kv.sotre'], { inProcess: true })
     expect({ code, stderr }).toEqual({
       code: 2,
       stderr: expect.stringMatching(

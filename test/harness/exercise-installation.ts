@@ -47,9 +47,9 @@ export async function exerciseInstallation(project: UserProject): Promise<void> 
       'balancer disable range-leader',
       'balancer rules set replica-count votersPerRange=3',
       'cluster upgrade --dry-run',
-      'sub match home/lamp',
-      'inbox list',
-      'retain list',
+      'mqtt subscription match home/lamp',
+      'mqtt session list',
+      'mqtt retained list',
       'load --duration 1s',
       `backup create ${work}/backup`,
     ]) {
@@ -98,7 +98,7 @@ export async function exerciseInstallation(project: UserProject): Promise<void> 
   }
   project.write(`${work}/n1.yaml`, JSON.stringify(config))
   await local(`node check --config ${work}/n1.yaml`)
-  await local(`restore ${work}/backup --config ${work}/n1.yaml`)
+  await local(`backup restore ${work}/backup --config ${work}/n1.yaml`)
   await using _node = project.start('base-kv', ['node', 'start', '--config', `${work}/n1.yaml`])
   const secure = (words: string): Promise<string> =>
     remote(`${words} --tls-ca ${work}/ca.crt --tls-cert ${work}/n1.crt --tls-key ${work}/n1.key`)

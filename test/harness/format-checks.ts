@@ -47,7 +47,7 @@ export async function checkBackup({ fixture, level }: Fixture): Promise<void> {
   const backup = join(nodes.nodeFolder('n1'), 'backup')
   expect(JSON.parse(await nodes.ok(['backup', 'verify', backup])).services).toHaveLength(4)
   const config = nodes.writeConfig('n1')
-  expect(await runCli(['restore', backup, '--config', config], { env })).toMatchObject({ code: 0 })
+  expect(await runCli(['backup', 'restore', backup, '--config', config], { env })).toMatchObject({ code: 0 })
   await startAndCheckLevel1(nodes, env)
   await checkLevel2(nodes, expected)
   await expect(readChanges(nodes.kv, expected.cursor)).rejects.toMatchObject({ code: 'HistoryLost' })
@@ -64,7 +64,7 @@ export async function checkPartialBackup({ fixture, level }: Fixture): Promise<v
   const env = { ...allStores, BASE_KV_BOOTSTRAP_EXPECT: '0' }
   for (const args of [
     ['backup', 'verify', backup],
-    ['restore', backup, '--config', nodes.writeConfig('n1')],
+    ['backup', 'restore', backup, '--config', nodes.writeConfig('n1')],
   ]) {
     const { code, stdout, stderr } = await runCli(args, { env })
     expect([code, JSON.parse(stdout).complete]).toEqual([0, false])

@@ -93,8 +93,7 @@ export class Authenticator {
     const token = this.#tokensInUse.get(credentials)
     if (!token || !this.#tokens) return () => {}
     const stream = { credentials, end, stopWatching: this.#tokens.watch(token, end) }
-    const streams = this.#streams.get(credentials.transport) ?? new Set()
-    this.#streams.set(credentials.transport, streams.add(stream))
+    const streams = this.#streams.getOrInsertComputed(credentials.transport, () => new Set()).add(stream)
     return () => {
       streams.delete(stream)
       stream.stopWatching()

@@ -43,10 +43,7 @@ export class Identities<Owner> {
   }
   readonly patterns: { readonly kind: NameKind; readonly pattern: string; readonly owner: Owner }[] = []
   readonly tokenRules: { readonly issuer: string; readonly claims: readonly ClaimRule[]; readonly owner: Owner }[] = []
-  /**
-   * Describes the rules that are valid, but probably not meant.
-   * @internal
-   */
+  /** Describes the rules that are valid, but probably not meant. */
   readonly warnings: string[] = []
   readonly #yaml: StrictYaml
   /** The user's name, by kind and certificate name. */

@@ -92,15 +92,6 @@ export class History {
     return { version: `${this.#host}.${this.#version}`, servedBy, ...this.#of(service).placement }
   }
 
-  /** @deprecated The available ranges whose voters are all running. The health model no longer needs them. */
-  completeRanges(service: string): ReadonlySet<string> {
-    const { nodes, ranges } = this.placement(service)
-    const up = new Set(nodes.flatMap((node) => (node.up ? node.name : [])))
-    return new Set(
-      ranges.flatMap(({ id, available, voters }) => (available && voters.every((one) => up.has(one)) ? id : [])),
-    )
-  }
-
   /** Oldest first. */
   events(service: string): readonly ClusterEvent[] {
     return this.#of(service).events

@@ -15,8 +15,8 @@ export interface RequestCounts {
   readonly reads: readonly number[]
   readonly writes: readonly number[]
   readonly errors: number
-  /** The part of `reads` and `writes` that succeeded. Nodes of release 0.1.x omit it. */
-  readonly succeeded?: Readonly<Record<Kind, number>>
+  /** The part of `reads` and `writes` that succeeded. */
+  readonly succeeded: Readonly<Record<Kind, number>>
 }
 
 /** Requests per second in the interval that ends at `atMs`. */
@@ -65,8 +65,8 @@ export class TrafficLog {
       writes: totals.writes.map((count, bucket) => rate(count, last.totals.writes[bucket])),
       errors: rate(totals.errors, last.totals.errors),
       succeeded: {
-        reads: rate(successesOf(totals, 'reads'), successesOf(last.totals, 'reads')),
-        writes: rate(successesOf(totals, 'writes'), successesOf(last.totals, 'writes')),
+        reads: rate(totals.succeeded.reads, last.totals.succeeded.reads),
+        writes: rate(totals.succeeded.writes, last.totals.succeeded.writes),
       },
     }
     // After a stall, the average applies to every interval that was missed.
@@ -101,7 +101,7 @@ export class TrafficLog {
   }
 
   #add(host: string, sample: Sample): void {
-    this.#samples.set(sample.atMs, (this.#samples.get(sample.atMs) ?? new Map<string, Sample>()).set(host, sample))
+    this.#samples.getOrInsertComputed(sample.atMs, () => new Map()).set(host, sample)
   }
 }
 
@@ -112,8 +112,8 @@ function pointOf(atMs: number, samples: readonly Sample[]): Traffic['points'][nu
   const writes = merged('writes')
   return {
     atMs,
-    reads: round(sum(samples.map((sample) => successesOf(sample, 'reads')))),
-    writes: round(sum(samples.map((sample) => successesOf(sample, 'writes')))),
+    reads: round(sum(samples.map((sample) => sample.succeeded.reads))),
+    writes: round(sum(samples.map((sample) => sample.succeeded.writes))),
     allReads: round(sum(reads)),
     allWrites: round(sum(writes)),
     errors: round(sum(samples.map(({ errors }) => errors))),
@@ -122,11 +122,6 @@ function pointOf(atMs: number, samples: readonly Sample[]): Traffic['points'][nu
     writeP50Ms: quantile(writes, 0.5),
     writeP99Ms: quantile(writes, 0.99),
   }
-}
-
-/** If a node does not say which kind of request failed, its errors are divided in proportion. */
-function successesOf(counts: RequestCounts, kind: Kind): number {
-  return counts.succeeded?.[kind] ?? sum(counts[kind]) * Math.max(0, 1 - counts.errors / (countOf(counts) || 1))
 }
 
 /** Interpolates linearly within a bucket. Null without requests. */

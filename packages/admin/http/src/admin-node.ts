@@ -46,11 +46,6 @@ export interface AdminNode {
   keys(traffic?: KeyTraffic): SnapshotClient
   /** Executes one write, unless its range has already applied one with this ID. */
   idempotentWriter(id: WriteId, traffic: KeyTraffic): KeyWriter
-  /**
-   * The feature level of kv.store.
-   * @throws KvError TryLater until the node knows it
-   */
-  keyLevel(): number
   readonly cursorBases: CursorBases
   /** Channels to all other reachable nodes. */
   others(): readonly RpcChannel[]

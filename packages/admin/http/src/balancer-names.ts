@@ -1,6 +1,6 @@
 /**
  * Translates between the IDs that balancers use and the names that people use. Balancers cannot do it: they do not know the
- * names of nodes that are down, and some reasons come from plugins, failed commands or older nodes.
+ * names of nodes that are down, and some reasons come from plugins or failed commands.
  */
 import { findRangeId, KvError, type RangeId, rangeNamer } from '@base-kv/base'
 import { emptyLandscape, type Landscape, storeLabel } from '@base-kv/landscape'

@@ -153,16 +153,8 @@ const storesIn = ({ command }: Decision): string[] =>
 
 const SKIPPED = { skipped: 'the range had just changed, so the balancer decides again' }
 
-/** A node before release 0.4.0 sends only the text of a BadVersion error. */
-const withSkipped = (decision: Decision): Decision =>
-  decision.what === 'failed' && /^range \S+ is now at version /.test(decision.reason)
-    ? { ...decision, ...SKIPPED }
-    : decision
-
-async function othersDecisions(node: Parameters<typeof askOthers>[0], service: string): Promise<Decision[][]> {
-  const logs = await askOthers<Decision[]>(node, `${LOG}?store_name=${encodeURIComponent(service)}&local`)
-  return logs.map((log) => log.map(withSkipped))
-}
+const othersDecisions = (node: Parameters<typeof askOthers>[0], service: string): Promise<Decision[][]> =>
+  askOthers<Decision[]>(node, `${LOG}?store_name=${encodeURIComponent(service)}&local`)
 
 const inOrder = (logs: readonly Decision[][]): Decision[] =>
   logs.flat().sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0))

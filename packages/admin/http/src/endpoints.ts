@@ -31,7 +31,7 @@ const declared = [
 /** The administrative routes. The server adds GET /openapi.json, the dashboard's routes and those in keys/. */
 export const endpoints: readonly Endpoint[] = declared
 
-/** The response of each route, such as `GET /stores`, by its schema. A node of an earlier release omits later fields. */
+/** The response of each route, such as `GET /stores`, by its schema. */
 export type AdminResponses = {
   [One in (typeof declared)[number] as `${One['method']} ${One['path']}`]: Static<One['answers']>
 }

@@ -89,7 +89,7 @@ export const historyEndpoints = [
             diskFreeBytes: orNull(number('Free space on the data file system')),
           },
           {
-            uptimeMs: integer('Absent if the node did not answer, or its release does not report it'),
+            uptimeMs: integer('Absent if the node did not answer'),
             memoryBytes: integer('Resident set size; absent like uptimeMs'),
           },
         ),
@@ -242,10 +242,13 @@ export const historyEndpoints = [
       record({
         host: text('ID of the process'),
         samples: listOf(
-          record(
-            { atMs, reads: buckets, writes: buckets, errors: number('Failed requests per second') },
-            { succeeded: record({ reads: number('Per second'), writes: number('Per second') }) },
-          ),
+          record({
+            atMs,
+            reads: buckets,
+            writes: buckets,
+            errors: number('Failed requests per second'),
+            succeeded: record({ reads: number('Per second'), writes: number('Per second') }),
+          }),
         ),
       }),
     ),

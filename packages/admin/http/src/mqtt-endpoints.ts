@@ -32,10 +32,6 @@ const count = named(
 
 const tenantCounts = named('MqttTenant', record({ tenant: text('Tenant'), sessions: count, retainedTopics: count }))
 
-/** A program that embeds the admin server may implement only the calls of an earlier release. */
-const cannotAsk = (): Promise<never> =>
-  Promise.reject(new KvError('Unimplemented', 'this server cannot ask MQTT brokers about clients'))
-
 const clientFields = {
   client: text('Client ID'),
   tenant: text('Tenant'),
@@ -141,7 +137,7 @@ export const mqttEndpoints = [
     takes: ['tenant', 'after', 'limit'],
     answers: clientPage,
     handle: (node, { tenant = DEFAULT_TENANT, after = '', limit = `${PAGE_DEFAULT}` }) =>
-      node.mqtt().clients?.(tenant, after, pageSize(limit)) ?? cannotAsk(),
+      node.mqtt().clients(tenant, after, pageSize(limit)),
   }),
 
   endpoint({
@@ -152,7 +148,7 @@ export const mqttEndpoints = [
     needs: ['client'],
     takes: ['tenant'],
     answers: client,
-    handle: (node, { client: id, tenant = DEFAULT_TENANT }) => node.mqtt().client?.(tenant, id) ?? cannotAsk(),
+    handle: (node, { client: id, tenant = DEFAULT_TENANT }) => node.mqtt().client(tenant, id),
   }),
 
   endpoint({
@@ -164,6 +160,6 @@ export const mqttEndpoints = [
     needs: ['client'],
     takes: ['tenant'],
     answers: client,
-    handle: (node, { client: id, tenant = DEFAULT_TENANT }) => node.mqtt().disconnect?.(tenant, id) ?? cannotAsk(),
+    handle: (node, { client: id, tenant = DEFAULT_TENANT }) => node.mqtt().disconnect(tenant, id),
   }),
 ]

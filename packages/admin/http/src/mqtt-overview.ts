@@ -58,12 +58,12 @@ export interface MqttOverview {
   forget(tenant: string, id: string): Promise<void>
   tenants(): Promise<readonly MqttTenant[]>
   /** @param after a client ID; empty for the first page */
-  clients?(tenant: string, after: string, limit: number): Promise<MqttClientPage>
+  clients(tenant: string, after: string, limit: number): Promise<MqttClientPage>
   /** @throws KvError NotFound if the client has neither a connection nor a session */
-  client?(tenant: string, id: string): Promise<MqttClient>
+  client(tenant: string, id: string): Promise<MqttClient>
   /**
    * @returns the client as it was before
    * @throws KvError NotFound if it is not connected
    */
-  disconnect?(tenant: string, id: string): Promise<MqttClient>
+  disconnect(tenant: string, id: string): Promise<MqttClient>
 }

@@ -18,7 +18,7 @@ const withoutUsers = new AccessControl({ policy: null }, { log: silentLog })
 
 const transportOf = (commonName: string) => ({ isConfidential: true, commonName })
 
-function idOf(access: AccessControl, level: number, commonName: string, authorization?: string) {
+function idOf(access: AccessControl, commonName: string, authorization?: string) {
   const guard = new RouteGuard(access, [], {
     hasTls: true,
     hasAccessControl: access.isEnabled,
@@ -35,15 +35,14 @@ function idOf(access: AccessControl, level: number, commonName: string, authoriz
   })
   const request = { method: 'POST', routeOptions: { url: '/increment' }, headers, raw: { headers, socket } } as never
   expect(guard.check(request, true)).toBeUndefined()
-  const node = { keyLevel: () => level } as never
-  return writeIdOf(request, new Parameters('/increment', []), { key: 'orders' }, { guard, node })
+  return writeIdOf(request, new Parameters('/increment', []), { key: 'orders' }, guard)
 }
 
 test('a key belongs to the user, whichever certificate or token it presents', () => {
-  const id = idOf(withUsers, 4, 'host-a')
-  expect([idOf(withUsers, 4, 'host-b'), idOf(withUsers, 4, 'host-c', 'Bearer secret')]).toEqual([id, id])
-  expect(idOf(withUsers, 4, 'host-c')).not.toEqual(id)
-  expect(idOf(withoutUsers, 4, 'host-a')).toEqual(idOf(withoutUsers, 4, 'host-b'))
+  const id = idOf(withUsers, 'host-a')
+  expect([idOf(withUsers, 'host-b'), idOf(withUsers, 'host-c', 'Bearer secret')]).toEqual([id, id])
+  expect(idOf(withUsers, 'host-c')).not.toEqual(id)
+  expect(idOf(withoutUsers, 'host-a')).toEqual(idOf(withoutUsers, 'host-b'))
 })
 
 test('over gRPC too', () => {
@@ -52,11 +51,4 @@ test('over gRPC too', () => {
     return (withUsers.admitCall({ ...call, get: () => undefined } as Partial<CallContext> as never) as Permit).owner
   })
   expect(owners).toEqual(['shop', 'shop', 'other'])
-})
-
-test('while nodes of release 0.3.0 may serve, the IDs are theirs', () => {
-  expect([idOf(withUsers, 3, 'host-a'), idOf(withoutUsers, 3, 'host-a')]).toEqual([
-    { client: '8db1efd61447e7deea617849f99e73ce', sequence: 6281187806579850 },
-    { client: '4a5443066dce47905a6615b85da9595c', sequence: 6281187806579850 },
-  ])
 })

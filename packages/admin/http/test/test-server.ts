@@ -82,7 +82,6 @@ export function startTestServer({
     keys: noCluster,
     cursorBases: { keep: noCluster, find: noCluster },
     idempotentWriter: noCluster,
-    keyLevel: () => 1,
     enableLevel: noCluster,
     missingSiblings: () => [],
     isDecommissioned: () => false,

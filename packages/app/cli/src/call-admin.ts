@@ -45,7 +45,7 @@ export async function withAdmin<T>(
 
 async function encode(flags: ClientFlags, { method = 'GET', path, query = {}, body }: AdminCall): Promise<Uint8Array> {
   const { v1 } = await import('@base-kv/protocol')
-  const search = new URLSearchParams({ store_name: flags.store ?? 'kv.store', ...query })
+  const search = new URLSearchParams({ store_name: flags.service ?? 'kv.store', ...query })
   return v1.AdminRequest.encode({
     method,
     path: `${path}?${search}`,

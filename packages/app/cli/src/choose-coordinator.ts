@@ -36,9 +36,6 @@ export async function chooseCoordinator(flags: ClientFlags): Promise<ClientFlags
   )
   const [best] = answers.flat().sort((a, b) => b.reach - a.reach || Number(a.isDegraded) - Number(b.isDegraded))
   if (best) return { ...flags, endpoints: best.endpoint }
-  if (errors.some(({ code }) => code === 'NotFound')) {
-    throw new KvError('Unimplemented', 'the nodes run a release without this command', { hint: 'upgrade them first' })
-  }
   throw errors.find(({ retry }) => !retry) ?? errors[0]
 }
 

@@ -1,8 +1,7 @@
 /** The options that every command has which talks to a cluster, and the client made from them. */
 import { KvError, limits, parseDurationMs } from '@base-kv/base'
 import type { ClientOptions, ClusterDescription, SnapshotClient } from '@base-kv/client/internal'
-import { Command, Option } from 'commander'
-import { addRenamedOption } from './command.ts'
+import { Command, type Option } from 'commander'
 import { parseEndpoints } from './endpoints.ts'
 import { clientCredentials, type CredentialFlags } from './security/client-credentials.ts'
 
@@ -11,7 +10,7 @@ const DEFAULT_ENDPOINTS = '127.0.0.1:7701,127.0.0.1:7702,127.0.0.1:7703'
 export interface ClientFlags extends CredentialFlags {
   readonly endpoints?: string
   /** The service. */
-  readonly store?: string
+  readonly service?: string
   readonly timeout?: string
   /** Set for the commands whose work grows with the data. */
   readonly isTimeoutDefault?: boolean
@@ -30,17 +29,14 @@ export function addOutputOption(command: Command): Command {
 
 export function addClientOptions(
   command: Command,
-  { withStore = true, timeout = DEFAULT_TIMEOUT }: { readonly withStore?: boolean; readonly timeout?: string } = {},
+  { withService = true, timeout = DEFAULT_TIMEOUT }: { readonly withService?: boolean; readonly timeout?: string } = {},
 ): Command {
   const own = command.options.length
   addOutputOption(command).option(
     '--endpoints <list>',
     `comma-separated addresses of nodes, each as host, host:port or http://host:port; the port defaults to 7701 (default: BASE_KV_ENDPOINTS, else the nodes of a local cluster on the default ports, else ${DEFAULT_ENDPOINTS})`,
   )
-  if (withStore) {
-    const service = new Option('--service <name>', 'service name').default('kv.store')
-    addRenamedOption(command, service, '--store <name>', 'store')
-  }
+  if (withService) command.option('--service <name>', 'service name', 'kv.store')
   command
     .option('--timeout <time>', 'timeout, such as 5s, 500ms or 1m30s; a plain number means seconds', timeout)
     .option('--tls-ca <file>', 'CA certificate in PEM format; enables TLS (default: BASE_KV_TLS_CA)')
@@ -94,7 +90,7 @@ export async function clientOptions(flags: ClientFlags): Promise<ClientOptions> 
     givenEndpoints(flags) ?? (await import('./cluster/local-endpoints.ts')).localEndpoints() ?? DEFAULT_ENDPOINTS
   return {
     endpoints: parseEndpoints(endpoints, { hasTls: credentials.tls !== undefined }),
-    storeName: flags.store ?? 'kv.store',
+    storeName: flags.service ?? 'kv.store',
     timeoutMs: parseDuration(flags.timeout),
     // The cluster enforces its own limit.
     valueBytesMax: limits.valueBytesCeiling,
@@ -117,10 +113,10 @@ export async function withClient<T>(flags: ClientFlags, work: (client: SnapshotC
 /** The replicas of these ranges, for a command that waits for them. Null if no node answers, which the command's own calls report. */
 export const describeRanges = (
   flags: ClientFlags,
-  store: string,
+  service: string,
   rangeIds: readonly string[],
 ): Promise<ClusterDescription | null> =>
-  withClient({ ...flags, store }, (client) => client.describe({ rangeIds, timeoutMs: DESCRIBE_TIMEOUT_MS })).catch(
+  withClient({ ...flags, service }, (client) => client.describe({ rangeIds, timeoutMs: DESCRIBE_TIMEOUT_MS })).catch(
     () => null,
   )
 

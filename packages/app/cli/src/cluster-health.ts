@@ -28,14 +28,14 @@ const probing = ({ timeout }: ClientFlags): { probeMs: number } => ({
 export const servicesOf = (flags: ClientFlags): Promise<readonly string[]> =>
   callAdmin(flags, { path: '/stores' }).catch(() => [])
 
-export const viewOf = (flags: ClientFlags, store: string): Promise<ClusterView> =>
-  withClient({ ...flags, store }, async (client) => clusterView(await client.describe()))
+export const viewOf = (flags: ClientFlags, service: string): Promise<ClusterView> =>
+  withClient({ ...flags, service }, async (client) => clusterView(await client.describe()))
 
 interface HealthReport {
   readonly health: ClusterHealth
   /** Of the service that the flags select. */
   readonly view: ClusterView
-  /** Null if no node provides it, as with older releases. */
+  /** Null if no node answers. */
   readonly mqtt: BrokerList | null
   /** Running nodes that only this machine cannot reach. If there are any, `health` is a node's report and `view` is incomplete. */
   readonly hiddenNodes: readonly string[]
@@ -45,21 +45,21 @@ export async function clusterHealth(flags: ClientFlags): Promise<HealthReport> {
   const { selected, answering, context, ofNewNodes } = await firstAnswers(flags)
   const names =
     context?.services.map(({ name }) => name) ?? (await servicesOf({ ...flags, endpoints: answering.join() }))
-  const describe = async (store: string): Promise<ClusterDescription> => {
+  const describe = async (service: string): Promise<ClusterDescription> => {
     // A service may run only on nodes that do not host the selected one.
     const elsewhere = (context?.nodes ?? []).flatMap(({ name, address, state }) =>
       state === 'up' && !selected.nodes.some((node) => node.store?.node === name) ? address : [],
     )
     const endpoints = [...answering, ...elsewhere].join()
     try {
-      return await withClient({ ...flags, endpoints, store }, (client) => client.describe(probing(flags)))
+      return await withClient({ ...flags, endpoints, service }, (client) => client.describe(probing(flags)))
     } catch (thrown) {
       // The model reports a known service without a reachable store as an outage.
       if (context && isOutage(toKvError(thrown))) return { nodes: [], ranges: [] }
       throw thrown
     }
   }
-  const name = flags.store ?? 'kv.store'
+  const name = flags.service ?? 'kv.store'
   const [own, others, mqtt] = await Promise.all([
     selected.nodes.length > 0 ? selected : describe(name),
     Promise.all(names.filter((other) => other !== name).map(describe)),
@@ -130,7 +130,7 @@ async function firstAnswers(flags: ClientFlags) {
     // With dead endpoints among them, the code is Unreachable.
     if (toKvError(thrown).reason !== 'serviceNotHosted') throw thrown
     const context = await callAdmin<ClusterHealth>(flags, { path: '/cluster/health' }).catch(() => null)
-    const name = flags.store ?? 'kv.store'
+    const name = flags.service ?? 'kv.store'
     if (!context || (name !== 'kv.store' && !context.services.some((one) => one.name === name))) throw thrown
     const selected: ClusterDescription = { nodes: [], ranges: [] }
     return { selected, answering: [], context, ofNewNodes: [] }
@@ -138,8 +138,8 @@ async function firstAnswers(flags: ClientFlags) {
 }
 
 /**
- * @returns `context`: undefined if no node provides a report, as with older releases. `ofNewNodes`: why the nodes that answer, but
- * that are not part of that report's cluster, cannot join.
+ * @returns `context`: undefined if no node provides a report. `ofNewNodes`: why the nodes that answer, but that
+ * are not part of that report's cluster, cannot join.
  */
 async function firstReport(
   flags: ClientFlags,
@@ -147,13 +147,10 @@ async function firstReport(
   { nodes }: ClusterDescription,
 ): Promise<{ context: ClusterHealth | undefined; ofNewNodes: HealthProblem[] }> {
   const reports = new Map<string, Promise<ClusterHealth | undefined>>()
-  const reportOf = (endpoints: string): Promise<ClusterHealth | undefined> => {
-    const report =
-      reports.get(endpoints) ??
-      callAdmin<ClusterHealth>({ ...flags, endpoints }, { path: '/cluster/health' }).catch(() => undefined)
-    reports.set(endpoints, report)
-    return report
-  }
+  const reportOf = (address: string): Promise<ClusterHealth | undefined> =>
+    reports.getOrInsertComputed(address, (endpoints) =>
+      callAdmin<ClusterHealth>({ ...flags, endpoints }, { path: '/cluster/health' }).catch(() => undefined),
+    )
   let context: ClusterHealth | undefined
   for (const address of addresses) {
     const report = await reportOf(address)

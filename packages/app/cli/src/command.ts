@@ -1,5 +1,5 @@
 /** Helpers for defining commands. */
-import { Command, Option } from 'commander'
+import { Command, type Option } from 'commander'
 import { KvError, parseNumber } from '@base-kv/base'
 import { fitExamples } from './help.ts'
 
@@ -31,17 +31,6 @@ export const placeholderOf = ({ flags }: Option): string => /[<[](.*)[>\]]/.exec
 /** Appends examples to a command's help. Every command has some. */
 export function withExamples(target: Command, ...lines: string[]): Command {
   return target.addHelpText('after', (context) => `\nExamples:\n${fitExamples(lines, context)}`)
-}
-
-/**
- * Adds an option that an earlier release called `formerFlags`. That name still works, but help and completion omit it.
- * @param attribute the member of the parsed flags that both names set
- */
-export function addRenamedOption(target: Command, option: Option, formerFlags: string, attribute: string): Command {
-  const former = new Option(formerFlags).hideHelp()
-  if (option.parseArg) former.argParser(option.parseArg)
-  for (const one of [option, former]) target.addOption(Object.assign(one, { attributeName: () => attribute }))
-  return target
 }
 
 export const withSpan = (target: Command): Command =>

@@ -1,5 +1,5 @@
 /** Asks the best-informed node about the MQTT brokers. */
-import { KvError, toKvError } from '@base-kv/base'
+import { toKvError } from '@base-kv/base'
 import type { ClusterDescription } from '@base-kv/client/internal'
 import { callAdmin, type Read } from './call-admin.ts'
 import type { ClientFlags } from './client-options.ts'
@@ -29,20 +29,19 @@ export const bestInformedFirst = ({ nodes }: ClusterDescription): string[] =>
     .flatMap(({ address, store }) => (store ? address : []))
 
 /**
- * Passes over nodes that fail or run an earlier release.
+ * Passes over nodes that fail.
  * @throws KvError if no node lists brokers
  */
 export async function listBrokers(flags: ClientFlags, addresses: readonly string[]): Promise<BrokerList> {
-  let failure: KvError | undefined
+  let failure: unknown
   for (const source of addresses.length > 0 ? addresses.map((endpoints) => ({ ...flags, endpoints })) : [flags]) {
     try {
       return { brokers: await callAdmin(source, { path: '/mqtt/brokers' }), source }
     } catch (thrown) {
-      const error = toKvError(thrown)
-      if (error.code !== 'NotFound') failure ??= error
+      failure ??= thrown
     }
   }
-  throw failure ?? new KvError('Unimplemented', 'no node tracks MQTT brokers', { hint: 'upgrade the nodes' })
+  throw toKvError(failure)
 }
 
 /** The brokers are still worth showing if counting fails. */

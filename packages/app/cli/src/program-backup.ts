@@ -1,6 +1,6 @@
-import { type Command, Option } from 'commander'
+import type { Command } from 'commander'
 import { addClientOptions, addOutputOption } from './client-options.ts'
-import { addRenamedOption, command, withExamples, withLiteral, withSpan } from './command.ts'
+import { command, withExamples, withLiteral, withSpan } from './command.ts'
 
 const actions = () => import('./commands/backup.ts')
 
@@ -10,15 +10,14 @@ const addNames = (list: string, earlier: readonly string[] = []): string[] => [.
 
 export function addBackupCommands(root: Command): void {
   const create = command('create', 'Back up all services of a running cluster, as of one instant')
-  const services = new Option('--service <names>', 'back up only these services, comma-separated or repeated')
-  addRenamedOption(create, services.argParser(addNames), '--store <names>', 'store')
+    .option('--service <names>', 'back up only these services, comma-separated or repeated', addNames)
     .argument('<dir>', 'new or empty directory on this machine, or - for standard output')
     .option(
       '--allow-partial',
       'if a range still has no reachable leader at the timeout, leave out its keys instead of failing',
     )
     .action(async (directory: string, flags) => (await actions()).create(directory, flags))
-  addClientOptions(create, { withStore: false, timeout: '30s' })
+  addClientOptions(create, { withService: false, timeout: '30s' })
   const verify = addOutputOption(command('verify', 'Check that a backup is complete and intact'))
     .argument('<dir>', SOURCE)
     .action(async (directory: string, flags) => (await actions()).verify(directory, flags))
@@ -39,8 +38,6 @@ export function addBackupCommands(root: Command): void {
     .addCommand(restoreCommand())
     .addCommand(withExamples(exportKeys, 'backup export backups/monday --prefix user/ > users.jsonl'))
   root.addCommand(withExamples(backup, 'backup create backups/monday', 'backup verify backups/monday'))
-  // Its place in earlier releases.
-  root.addCommand(restoreCommand(), { hidden: true })
 }
 
 function restoreCommand(): Command {

@@ -11,20 +11,15 @@ export function addBrokerCommands(root: Command): void {
     .commandsGroup('Clients:')
     .addCommand(clientCommand())
     .commandsGroup('Stored in the cluster:')
+    .addCommand(sessionCommand())
+    .addCommand(subscriptionCommand())
+    .addCommand(retainedCommand())
   root.addCommand(mqtt)
-  for (const [make, name, formerName] of [
-    [sessionCommand, 'session', 'inbox'],
-    [subscriptionCommand, 'subscription', 'sub'],
-    [retainedCommand, 'retained', 'retain'],
-  ] as const) {
-    mqtt.addCommand(make(name))
-    root.addCommand(make(formerName), { hidden: true })
-  }
 }
 
 function leaf(one: Command, ...examples: string[]): Command {
   one.option('--tenant <name>', 'tenant (namespace) used by the brokers', 'mqtt')
-  return addClientOptions(withExamples(one, ...examples), { withStore: false })
+  return addClientOptions(withExamples(one, ...examples), { withService: false })
 }
 
 function clientCommand(): Command {
@@ -49,17 +44,17 @@ function clientCommand(): Command {
     .addCommand(leaf(disconnect, 'mqtt client disconnect phone'))
 }
 
-function subscriptionCommand(name: string): Command {
+function subscriptionCommand(): Command {
   const example = 'mqtt subscription match home/lamp'
   const match = command('match', 'List subscriptions whose filters match a topic')
     .argument('<topic>')
     .action(async (topic: string, flags) => (await load()).subMatch(topic, flags))
-  return withExamples(command(name, 'Inspect subscriptions'), example).addCommand(
+  return withExamples(command('subscription', 'Inspect subscriptions'), example).addCommand(
     leaf(match, example, `${example} -o json`),
   )
 }
 
-function sessionCommand(name: string): Command {
+function sessionCommand(): Command {
   const list = command('list', 'List sessions with their last activity and queue lengths').action(async (flags) =>
     (await load()).inboxList(flags),
   )
@@ -69,14 +64,14 @@ function sessionCommand(name: string): Command {
   const del = command('del', 'Delete a session, and give its shared jobs to other members; exit code 3 if not found')
     .argument('<client>', 'MQTT client ID')
     .action(async (client: string, flags) => (await load()).inboxDel(client, flags))
-  const group = command(name, 'Inspect and delete persistent sessions')
+  const group = command('session', 'Inspect and delete persistent sessions')
   return withExamples(group, 'mqtt session list', 'mqtt session show phone')
     .addCommand(leaf(list, 'mqtt session list'))
     .addCommand(leaf(show, 'mqtt session show phone'))
     .addCommand(leaf(del, 'mqtt session del phone'))
 }
 
-function retainedCommand(name: string): Command {
+function retainedCommand(): Command {
   const list = command('list', 'List topics that have a retained message')
     .argument('[filter]', 'topic filter; # matches every topic that does not start with $', '#')
     .action(async (filter: string, flags) => (await load()).retainList(filter, flags))
@@ -86,7 +81,7 @@ function retainedCommand(name: string): Command {
   const del = command('del', 'Delete the retained message of a topic; exit code 3 if not found')
     .argument('<topic>')
     .action(async (topic: string, flags) => (await load()).retainDel(topic, flags))
-  const group = command(name, 'Inspect and delete retained messages')
+  const group = command('retained', 'Inspect and delete retained messages')
   return withExamples(group, "mqtt retained list 'home/#'", 'mqtt retained get home/temperature')
     .addCommand(leaf(list, 'mqtt retained list', "mqtt retained list 'home/+/temperature'"))
     .addCommand(leaf(get, 'mqtt retained get home/temperature'))

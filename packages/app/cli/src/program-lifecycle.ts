@@ -25,14 +25,14 @@ export function addLifecycleCommands(
       .option('--no-wait', 'return once the request is accepted')
       .action(async (names, flags) => (await lifecycle()).changeLifecycle(action, names, flags))
     withExamples(change, `node ${action} n3`, `node ${action} --machine m2`)
-    groups.node.addCommand(addClientOptions(change, { withStore: false, timeout: '2m' }))
+    groups.node.addCommand(addClientOptions(change, { withService: false, timeout: '2m' }))
   }
 
   const decommission = withSelection(command('decommission', 'Permanently move all replicas off live or dead nodes'))
     .option('--no-wait', 'return once the request is accepted')
     .action(async (names, flags) => (await lifecycle()).changeLifecycle('decommission', names, flags))
   withExamples(decommission, 'node decommission n3', 'node decommission --machine m4')
-  groups.node.addCommand(addLongCommandOptions(decommission, { withStore: false, timeout: '1h' }))
+  groups.node.addCommand(addLongCommandOptions(decommission, { withService: false, timeout: '1h' }))
 
   const canStop = withSelection(
     command('can-stop', 'Check that every range keeps its quorum without these nodes; exit code 3 if not'),
@@ -42,14 +42,14 @@ export function addLifecycleCommands(
       slot.exitCode = await (await lifecycle()).canStop(names, flags)
     })
   withExamples(canStop, 'node can-stop n3', 'node can-stop n3 n4 --wait', 'node can-stop --machine m2')
-  groups.node.addCommand(addClientOptions(canStop, { withStore: false, timeout: '2m' }))
+  groups.node.addCommand(addClientOptions(canStop, { withService: false, timeout: '2m' }))
 
   const acceptSize = command(
     'accept-size',
     'Let a cluster that has lost voters or machines count as healthy, until a node is added',
   ).action(async (flags) => (await import('./commands/accept-size.ts')).acceptSize(flags))
   withExamples(acceptSize, 'cluster accept-size')
-  groups.cluster.addCommand(addClientOptions(acceptSize, { withStore: false, timeout: '30s' }))
+  groups.cluster.addCommand(addClientOptions(acceptSize, { withService: false, timeout: '30s' }))
 
   const recover = command('recover', 'Recover all services after the permanent loss of a majority (may lose writes)')
     .option(
@@ -73,5 +73,5 @@ export function addLifecycleCommands(
     'cluster recover --lost n2,n3 --recreate kv.store --accept-data-loss',
     'cluster recover --retire retain.store --accept-data-loss',
   )
-  groups.cluster.addCommand(addLongCommandOptions(recover, { withStore: false, timeout: '10m' }))
+  groups.cluster.addCommand(addLongCommandOptions(recover, { withService: false, timeout: '10m' }))
 }

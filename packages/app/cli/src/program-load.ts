@@ -57,5 +57,5 @@ export function loadCommand(slot: ExitSlot): Command {
     'load --mqtt --duration 5m',
     'load --mqtt mqtts://b1.example.com,mqtts://b2.example.com --mqtt-user load --mqtt-password-file password.txt',
   )
-  return addClientOptions(load, { withStore: false })
+  return addClientOptions(load, { withService: false })
 }

@@ -1,6 +1,6 @@
-import { type Command, Option } from 'commander'
+import type { Command } from 'commander'
 import { addClientOptions, addLongCommandOptions } from './client-options.ts'
-import { addRenamedOption, command, type ExitSlot, withExamples, withLiteral } from './command.ts'
+import { command, type ExitSlot, withExamples, withLiteral } from './command.ts'
 import { printWarning } from './output/print-warning.ts'
 
 const STORE = 'node name or unique store ID prefix'
@@ -18,7 +18,7 @@ function withLiteralKey(target: Command): void {
 
 /** The value of --service, unless it is only the default. */
 const givenService = (target: Command): string | undefined =>
-  target.getOptionValueSource('store') === 'default' ? undefined : target.opts<{ store?: string }>().store
+  target.getOptionValueSource('service') === 'default' ? undefined : target.opts<{ service?: string }>().service
 
 export function addManagementCommands(root: Command, slot: ExitSlot): void {
   const inspect = () => import('./commands/inspect.ts')
@@ -91,12 +91,9 @@ export function addManagementCommands(root: Command, slot: ExitSlot): void {
     })
   withExamples(compact, 'range compact', 'range compact --key m --node n2')
 
-  const recover = command(
-    'recover',
-    'Recover a range from one replica after permanent quorum loss (may lose writes)',
-  ).option('--range <id>', 'short or full range ID (optional if there is only one range)')
-  const survivor = new Option('--node <store>', `surviving replica: ${STORE}`).makeOptionMandatory()
-  addRenamedOption(recover, survivor, '--store <store>', 'node')
+  const recover = command('recover', 'Recover a range from one replica after permanent quorum loss (may lose writes)')
+    .option('--range <id>', 'short or full range ID (optional if there is only one range)')
+    .requiredOption('--node <store>', `surviving replica: ${STORE}`)
     .option('--all', 'recover every range without a quorum for which this store has the most recent reachable replica')
     .option('--accept-data-loss', 'confirm that writes missing from this replica will be lost')
     .option('--lost <list>', 'unreachable members, which must never rejoin; skips the prompt')
@@ -112,9 +109,7 @@ export function addManagementCommands(root: Command, slot: ExitSlot): void {
   for (const one of [list, transfer, split]) range.addCommand(addClientOptions(one))
   for (const one of [replicas, merge]) range.addCommand(addLongCommandOptions(one, { timeout: COPYING }))
   range.addCommand(addLongCommandOptions(compact, { timeout: '10m' }))
-  // Here the former name of --service is taken.
-  recover.option('--service <name>', 'service that owns the range', 'kv.store')
-  range.addCommand(addLongCommandOptions(recover, { withStore: false }))
+  range.addCommand(addLongCommandOptions(recover, {}))
   for (const one of [status, members, landscape]) root.addCommand(addClientOptions(one))
   root.addCommand(range)
 }

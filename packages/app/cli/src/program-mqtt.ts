@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { addRenamedOption, command, withExamples } from './command.ts'
+import { command, withExamples } from './command.ts'
 import { registerBrokerList } from './register-broker-list.ts'
 
 /** The flags of `mqtt start`, each with the setting that it overrides. */
@@ -22,12 +22,6 @@ const START_FLAGS = [
   ['--token-file <file>', 'tokenFile', 'file with a bearer token for the cluster'],
 ] as const
 
-/** By setting. Elsewhere, --key is a key of the store. */
-const FORMER_FLAGS: Readonly<Record<string, string>> = {
-  'mqtt.tls.cert': '--cert <file>',
-  'mqtt.tls.key': '--key <file>',
-}
-
 const repeated = (value: string, earlier: string[] = []): string[] => [...earlier, value]
 
 export function mqttCommand(): Command {
@@ -37,9 +31,7 @@ export function mqttCommand(): Command {
   )
   const settings = START_FLAGS.map(([flags, key, about]) => {
     const option = start.createOption(flags, `${about} (${key})`)
-    const former = FORMER_FLAGS[key]
-    if (former) addRenamedOption(start, option, former, option.attributeName())
-    else start.addOption(option)
+    start.addOption(option)
     return [key, option.attributeName()] as const
   })
   start.action(async (flags) => {

@@ -48,6 +48,6 @@ export function addNodeCommands(
   root.addCommand(
     node.addCommand(start).addCommand(addOutputOption(check)).addCommand(salvage).addCommand(buildLevelDb),
   )
-  node.commandsGroup('Over the network:').addCommand(addClientOptions(list, { withStore: false }))
+  node.commandsGroup('Over the network:').addCommand(addClientOptions(list, { withService: false }))
   addLifecycleCommands({ node, cluster }, slot)
 }

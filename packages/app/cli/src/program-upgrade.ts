@@ -4,7 +4,7 @@ import { command, type ExitSlot, withExamples } from './command.ts'
 
 export function upgradeCommand(slot: ExitSlot): Command {
   const upgrade = command('upgrade', 'Enable the features of this release once every node runs it (irreversible)')
-  addClientOptions(upgrade, { withStore: false, timeout: '5m' })
+  addClientOptions(upgrade, { withService: false, timeout: '5m' })
     .option('--dry-run', 'only report whether the cluster can be upgraded; exit 1 if it cannot')
     .option('--level <number>', 'feature level to enable (default: the highest that every running node supports)')
     .action(async (flags) => {

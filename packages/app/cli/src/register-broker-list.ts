@@ -13,5 +13,5 @@ export function registerBrokerList(mqtt: Command): void {
     .option('--tenant <name>', 'tenant of the broker', 'mqtt')
     .action(async (id: string, flags) => (await load()).mqttForget(id, flags))
   for (const one of [withExamples(list, 'mqtt list', 'mqtt list -o json'), withExamples(forget, 'mqtt forget b2')])
-    mqtt.addCommand(addClientOptions(one, { withStore: false }))
+    mqtt.addCommand(addClientOptions(one, { withService: false }))
 }

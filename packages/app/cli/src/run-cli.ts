@@ -32,8 +32,7 @@ export async function runCli(typed: readonly string[]): Promise<number> {
     return answer.exitCode
   } catch (thrown) {
     if (thrown instanceof CommanderError) return (thrown.exitCode === 0 ? afterHelp : usageFailed)(thrown, root, args)
-    const flags = commandPath(root, args).at(-1)?.opts()
-    return printError(thrown, flags?.service ?? flags?.store)
+    return printError(thrown, commandPath(root, args).at(-1)?.opts().service)
   }
 }
 

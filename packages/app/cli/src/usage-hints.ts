@@ -23,6 +23,9 @@ const INTENTS: ReadonlyMap<string, readonly string[]> = new Map([
   ['start', ['cluster up', 'node start', 'mqtt start']],
   ['stop', ['cluster down', 'cluster stop']],
   ['nodes', ['node list']],
+  ['inbox', ['mqtt session']],
+  ['sub', ['mqtt subscription']],
+  ['retain', ['mqtt retained']],
 ])
 
 function inGroups(root: Command, word: string): readonly string[] {
@@ -56,7 +59,7 @@ const ABSENT_COMMANDS: ReadonlyMap<string, string> = new Map([
 
 const READ_PREFIX = 'to read a prefix, use `base-kv scan --prefix KEY`'
 
-/** Options of etcdctl and consul. Each pattern matches the command's name and the option without its dashes. */
+/** Options of etcdctl, consul and mosquitto's tools. Each pattern matches the command's name and the option without its dashes. */
 const FOREIGN_OPTIONS: readonly (readonly [RegExp, string])[] = [
   [/^(?:get (?:prefix|recurse|limit)|scan recurse)$/, READ_PREFIX],
   [/^(?:get|scan) keys(?:-only)?$/, 'to list keys, use `base-kv scan --prefix KEY --keys-only`'],
@@ -70,11 +73,13 @@ const FOREIGN_OPTIONS: readonly (readonly [RegExp, string])[] = [
   [/^put (?:cas|modify-index)$/, 'use `base-kv cas` to compare the value, or `base-kv txn` to compare the revision'],
   [/^put base64$/, 'write the value as base64:DATA'],
   [/^watch rev$/, 'to resume a watch, give the cursor of an event with --cursor'],
+  [/^mqtt start (?:cert|key)$/, 'the TLS listeners take --listener-cert and --listener-key'],
 ]
 
 /** The same for client options, which are suggested if the command has them. */
 const FOREIGN_CLIENT_OPTIONS: readonly (readonly [RegExp, string])[] = [
   [/^http-addr$/, '--endpoints'],
+  [/^store$/, '--service'],
   [/^(?:cacert|ca-file)$/, '--tls-ca'],
   [/^(?:cert|client-cert)$/, '--tls-cert'],
   [/^client-key$/, '--tls-key'],

@@ -11,12 +11,12 @@ export async function waitingCopies(
   { copies = [] }: ClusterHealth,
 ): Promise<Map<string, string[]>> {
   const waiting = new Map<string, string[]>()
-  for (const store of new Set(copies.map(({ service }) => service))) {
-    const why = await callAdmin({ ...flags, store }, { path: '/store/balancer/why' }).catch(() => null)
+  for (const service of new Set(copies.map((copy) => copy.service))) {
+    const why = await callAdmin({ ...flags, service }, { path: '/store/balancer/why' }).catch(() => null)
     const ids = why?.ranges.flatMap(({ id, balancers }) =>
       balancers.some(({ rule }) => rule === 'copySlots') ? id : [],
     )
-    if (ids?.length) waiting.set(store, ids)
+    if (ids?.length) waiting.set(service, ids)
   }
   return waiting
 }

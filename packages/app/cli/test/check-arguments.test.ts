@@ -99,7 +99,7 @@ test('only keys, values, lists and credentials may be empty', () => {
 })
 
 test.each([
-  ['--endpoints a --store s -o yaml get k --endpoints b --service t -o json', /^$/],
+  ['--endpoints a --service s -o yaml get k --endpoints b --service t -o json', /^$/],
   ['--endpoints a mqtt start --endpoints b', /^$/],
   ['scan --prefix a --prefix a', /^$/],
   ['cas k --absent --value=--literal', /^$/],
@@ -107,7 +107,7 @@ test.each([
   ['put k v --ttl 1m --ttl 2m', /^warning: --ttl 2m overrides --ttl 1m\n$/],
   ['cluster up --mqtt --no-mqtt', /^warning: --no-mqtt overrides --mqtt\n$/],
   ['range split --key a --key b', /^error: --key may be given only once/],
-  ['range recover --node n1 --store n2', /^error: .* only once/],
+  ['range recover --node n1 --node n2', /^error: .* only once/],
   ['cluster recover --accept-data-loss --lost --dry-run', /^error: --lost has no value/],
   ['cluster up --no-mqtt --mqtt-port 1', /^error: --mqtt-port has no effect/],
   ['get k --metadata --out f', /^warning: --metadata has no effect with --out/],

@@ -250,7 +250,7 @@ describe('a lost service', () => {
     await sleep(15_000)
     const line = 'cluster recover --lost n4 --recreate retain.store --accept-data-loss'
     expect((await run(c, line)).stderr).toContain('start a node that has it in its `stores` setting')
-    expect((await run(c, 'status --store retain.store')).stdout).toContain('retain.store: no reachable node holds')
+    expect((await run(c, 'status --service retain.store')).stdout).toContain('retain.store: no reachable node holds')
     const n5 = c.add()
     n5.settings = { stores: ['kv.store', 'retain.store'], 'bootstrap.expect': 0 }
     await n5.start()

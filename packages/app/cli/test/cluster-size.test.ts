@@ -123,7 +123,7 @@ test('a replacement that is started before the recovery does not raise the forme
   await status(c, /^healthy: 2 of 2/, ['n1', 'n3'])
 })
 
-test('the undrain of a node that is gone, which release 0.6.0 advised, still ends the warning', async () => {
+test('the undrain of a node that is gone also ends the warning', async () => {
   const c = await startNodes(3)
   await remove(c, 'n3')
   await status(c, SHRUNK)
@@ -250,15 +250,6 @@ test('accept-size advises a recovery if there is no quorum for a decommission', 
   const { stderr } = await run(c, 'cluster accept-size')
   expect(stderr).toContain('`base-kv cluster recover --dry-run --lost n2,n3`')
   expect(stderr).not.toContain('decommission')
-})
-
-test('accept-size names a node whose release ignores it', async () => {
-  const c = new NodeCluster(3)
-  c.named('n2').supportedLevel = 4
-  await Promise.all(c.nodes.map((node) => node.start()))
-  await status(c, TOLERANT)
-  await remove(c, 'n3')
-  expect((await run(c, 'cluster accept-size')).stderr).toContain('ignores the accepted size: n2;')
 })
 
 test('can-stop does not advise waiting in a cluster of two nodes', async () => {

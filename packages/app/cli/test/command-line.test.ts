@@ -15,7 +15,7 @@ afterEach(() => void delete process.env.BASE_KV_OUTPUT)
 
 test.each([
   ['--endpoints a:1 get k', 'get --endpoints a:1 k'],
-  ['--store get -ojson --timeout=2s incr k -3', 'incr --store get -ojson --timeout=2s k -3'],
+  ['--service get -ojson --timeout=2s incr k -3', 'incr --service get -ojson --timeout=2s k -3'],
   ['-o json range --timeout 1 list -o yaml', 'range list -o json --timeout 1 -o yaml'],
   ['--endpoints a:1 lock l -- ls -o x', 'lock --endpoints a:1 l -- ls -o x'],
   ['--endpoints a:1 cluster up --help', 'cluster up --help'],
@@ -25,13 +25,12 @@ test.each([
   ['chaos --timeout 5', 'chaos --timeout 5'],
 ])('%s is read as %s', (typed, read) => expect(move(typed)).toBe(read))
 
-test.each([
-  '--endpoints remote:7701 cluster down',
-  '--store inbox.store range recover --store n1',
-  '--store kv.store backup create out',
-])('%s is refused, because the option would be ignored or misread', (line) => {
-  expect(() => move(line)).toThrow('cannot precede')
-})
+test.each(['--endpoints remote:7701 cluster down', '--service kv.store backup create out'])(
+  '%s is refused, because the option would be ignored or misread',
+  (line) => {
+    expect(() => move(line)).toThrow('cannot precede')
+  },
+)
 
 test.each([
   ['http://a:1, HTTP://b:2/', ['a:1', 'b:2']],

@@ -65,7 +65,7 @@ const CASES: readonly (readonly [string, readonly string[]])[] = [
   ['base-kv backup re', ['restore']],
   ['base-kv scan --s', ['--service', '--snapshot', '--start']],
   ['base-kv inb', []],
-  ['base-kv inbox l', ['list']],
+  ['base-kv mqtt session l', ['list']],
   ['base-kv scan --service in', ['inbox.store']],
   ['base-kv --endpoints a:1 node drain ', ['n1', 'n2']],
   ['base-kv range replicas --voters n1,', ['n1,n2']],

@@ -35,8 +35,7 @@ test('a wrapped example is still one command', () => {
   ])
 })
 
-test('the overview lists upgrade and recover as operations, and no former name', () => {
-  const [, playground, operations] = helpAt(80, commands[0]!).split(/Local playground:|Operate any cluster:/)
+test('the overview lists upgrade and recover as operations', () => {
+  const [, , operations] = helpAt(80, commands[0]!).split(/Local playground:|Operate any cluster:/)
   expect(operations).toMatch(/^ {2}cluster upgrade [^]*^ {2}cluster recover /m)
-  expect(`${playground}${operations}`).not.toMatch(/^ {2}(?:inbox|sub|retain|restore) /m)
 })

@@ -215,7 +215,7 @@ test.each(['lost', 'corrupt'])('range recover restores a %s majority through the
     await node.start()
   }
   await sleep(3_000)
-  const line = 'range recover --all --store n3 --accept-data-loss'
+  const line = 'range recover --all --node n3 --accept-data-loss'
   const { code, stderr } = await site.run(line)
   if (code !== 0) await site.ok(`${line} ${/add (--lost \S+)/.exec(stderr)?.[1]}`)
   await until('every range has one voter', () => isRecovered(site))

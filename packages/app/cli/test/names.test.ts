@@ -53,7 +53,7 @@ test('--service selects the stores of landscape, and members says that it has no
   const stores = async (flags: string) => JSON.parse(await ok(c, `landscape${flags}`)).stores
   expect(await stores('')).toHaveLength(2)
   expect(await stores(' --service kv.store')).toMatchObject([{ name: 'kv.store' }])
-  expect(await run(c, 'landscape --store kv')).toMatchObject({ code: 3 })
+  expect(await run(c, 'landscape --service kv')).toMatchObject({ code: 3 })
   expect(await run(c, 'members')).toMatchObject({ code: 0, stderr: '' })
   expect((await run(c, 'members --service kv.store')).stderr).toContain('has no effect')
 })

@@ -1,7 +1,6 @@
 /** The rule `preferredZones`, from the configuration, the command line and HTTP, against a scripted cluster. */
-import { expect, jest } from '@jest/globals'
+import { expect } from '@jest/globals'
 import { type ClusterNode, NodeCluster, sleep, splitAt, test, withBalancers } from '@base-kv/sim/nodes'
-import { NodeBalancers } from '@base-kv/control'
 import { ok, run } from './simulated-cli.ts'
 
 const RULES = '/store/balancer/rules?store_name=kv.store&balancer_factory_class=range-leader'
@@ -99,17 +98,3 @@ test('a trailing comma is ignored, and status reports a list in which no zone ha
   expect(await ok(c, 'status -o table')).not.toContain('preferred')
   expect((await run(c, 'balancer rules set range-leader preferredZones=,')).stderr).toContain('expected a list')
 }, 120_000)
-
-test('nodes without rules that take lists are said to need an upgrade', async () => {
-  const c = await start(['east'])
-  const line = 'balancer rules set range-leader preferredZones=east,east'
-  expect((await run(c, line)).stderr).toContain('expected a list')
-  const { balancers } = NodeBalancers.prototype
-  using _ = jest.spyOn(NodeBalancers.prototype, 'balancers').mockImplementation(function (
-    this: NodeBalancers,
-    service,
-  ) {
-    return balancers.call(this, service).map(({ listRules: _lists, ...released }) => released)
-  })
-  expect(await run(c, line)).toMatchObject({ code: 2, stderr: expect.stringContaining('needs release 0.6.0') })
-})

@@ -86,8 +86,8 @@ test('invalid changes are refused with their reason and exit code, and change no
     [`merge --left ${first} --right 1_1`, 3, /no range 1_1/],
     [`merge --left ${first} --right nothing`, 2, /not a valid range ID/],
     [`merge --left 1_1 --right ${first}`, 3, /no range 1_1/],
-    [`recover --range ${first} --store n1`, 2, /--accept-data-loss/],
-    [`recover --range ${first} --store n1 --accept-data-loss --lost n2`, 2, /has a leader/],
+    [`recover --range ${first} --node n1`, 2, /--accept-data-loss/],
+    [`recover --range ${first} --node n1 --accept-data-loss --lost n2`, 2, /has a leader/],
   ]
   for (const [line, code, reason] of refusals) {
     const ended = await run(c, `range ${line}`)
@@ -152,7 +152,7 @@ describe('range recover', () => {
     await Promise.all(keys.map((key) => c.client.put(key, key)))
     await converged(c)
     const { id, ver } = survivor.range
-    const recover = (flags: string) => run(c, `range recover --store n1 --accept-data-loss${flags}`)
+    const recover = (flags: string) => run(c, `range recover --node n1 --accept-data-loss${flags}`)
 
     expect(await recover(' --lost n2,n3')).toMatchObject({ code: 2, stderr: expect.stringContaining('has a leader') })
     for (const node of lost) node.crash()
@@ -215,7 +215,7 @@ describe('range recover', () => {
     await converged(c)
     for (const node of c.others(c.named('n2'))) node.crash()
     await untilLeaderless(c)
-    const all = 'range recover --all --store n2 --accept-data-loss --timeout 20s'
+    const all = 'range recover --all --node n2 --accept-data-loss --timeout 20s'
     expect(await run(c, all)).toMatchObject({ code: 2, stderr: expect.stringContaining('--lost n1,n3') })
     expect(JSON.parse(await ok(c, `${all} --lost n1,n3`))).toEqual({ recovered: 12, failed: [] })
     for (const key of keys) expect(Buffer.from((await c.client.get(key))!)).toEqual(key)

@@ -2,7 +2,7 @@
 import { DELIMITER } from '../browser/key-names.ts'
 import { bytesOf } from '../browser/value-text.ts'
 import { keyBytes } from '../keys.ts'
-import { ApiError, READ_TIMEOUT_MS, request } from './request.ts'
+import { READ_TIMEOUT_MS, request } from './request.ts'
 
 const PAGE_ROWS = 50
 const TTL_MIN_MS = 1_000
@@ -14,8 +14,7 @@ export interface Entry {
   readonly value?: string
   /** The size of the value, if it was measured. */
   readonly bytes?: number | undefined
-  /** Absent at feature level 1. */
-  readonly revision?: number
+  readonly revision: number
   /** The time left. */
   readonly ttlMs?: number
   readonly lease?: { readonly key: string; readonly revision: number }
@@ -82,16 +81,13 @@ export async function previousStart(prefix: string, end: string): Promise<string
 export async function readEntry(key: string, known?: Entry | null): Promise<Entry | null> {
   const end = `hex:${bytesOf(key).toHex()}00`
   const read = async (query: Query) => (await list({ ...query, start: key, end, limit: '1' })).items[0] ?? null
-  if (known?.revision === undefined) return read({})
+  if (!known) return read({})
   const current = await read({ keys_only: '1' })
   return current?.revision === known.revision ? { ...current, value: known.value ?? '' } : read({})
 }
 
-function conditionOn(expected: Entry | null): Record<string, string> {
-  if (expected === null) return { 'if-none-match': '*' }
-  if (expected.revision !== undefined) return { 'if-match': `"${expected.revision}"` }
-  throw new ApiError(0, { detail: 'this key has no revision to check', hint: 'run `base-kv cluster upgrade`' })
-}
+const conditionOn = (expected: Entry | null): Record<string, string> =>
+  expected === null ? { 'if-none-match': '*' } : { 'if-match': `"${expected.revision}"` }
 
 /**
  * @param expected null if the key must be absent

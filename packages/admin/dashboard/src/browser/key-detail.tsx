@@ -63,7 +63,7 @@ export function KeyDetail({ name, onChange }: { name: string; onChange(): void }
 const Facts = ({ entry: { revision, ttlMs, lease } }: { entry: Entry }) => (
   <dl class="facts">
     <dt>Revision</dt>
-    <dd>{revision ?? '–'}</dd>
+    <dd>{revision}</dd>
     <dt>Expires</dt>
     <dd>
       {lease ? (

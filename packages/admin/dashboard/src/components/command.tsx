@@ -18,16 +18,15 @@ export function RangeLink({ id }: { id: string }) {
   )
 }
 
-/** Quoted keys are matched so that they stay as they are. Nodes of earlier releases send full range and store IDs. */
-const MENTION = /("[^"]*"|\b\d+_\d+\b|\br\d{1,8}\b|store [\da-f-]{36})/
+/** Quoted keys are matched so that they stay as they are. Ranges that share a short ID have their full IDs. */
+const MENTION = /("[^"]*"|\b\d+_\d+\b|\br\d{1,8}\b)/
 
-/** A balancer's reason, with node names and links in place of the IDs that it mentions. */
+/** A balancer's reason, with links for the ranges that it mentions. */
 export function Reason({ text }: { text: string }) {
-  const { nodes, rangesById } = useCluster()
-  const parts = text.split(MENTION).map((part, index) => {
-    if (rangesById.has(part)) return <RangeLink key={index} id={part} />
-    return nodes.find(({ store }) => part === `store ${store}`)?.name ?? revealControls(part)
-  })
+  const { rangesById } = useCluster()
+  const parts = text
+    .split(MENTION)
+    .map((part, index) => (rangesById.has(part) ? <RangeLink key={index} id={part} /> : revealControls(part)))
   return <>{parts}</>
 }
 

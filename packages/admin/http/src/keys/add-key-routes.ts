@@ -120,7 +120,7 @@ function addKeyRoute(app: FastifyInstance, route: KeyRoute, shared: Shared): voi
         if (isStream) countWatch(reply, shared)
         const parameters = new Parameters(request.originalUrl, route.parameters ?? [])
         const parsed = validate ? parseBody(bytes, validate) : bytes
-        const id = route.headers?.['idempotency-key'] ? writeIdOf(request, parameters, parsed, shared) : undefined
+        const id = route.headers?.['idempotency-key'] ? writeIdOf(request, parameters, parsed, shared.guard) : undefined
         const traffic = trafficOf(route, bytes.length + request.originalUrl.length)
         const answer = await route.handle({
           parameters,

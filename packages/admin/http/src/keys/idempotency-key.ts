@@ -1,9 +1,7 @@
 /** Derives what identifies a write from its `Idempotency-Key` header. */
 import type { FastifyRequest } from 'fastify'
 import { deriveWriteId, type WriteId } from '@base-kv/rpc'
-import { featureLevels } from '@base-kv/landscape'
-import type { AdminNode } from '../admin-node.ts'
-import { callerOf, type RouteGuard } from '../route-guard.ts'
+import type { RouteGuard } from '../route-guard.ts'
 import type { Parameters } from './parameters.ts'
 
 export const IDEMPOTENCY_HEADER = {
@@ -20,15 +18,14 @@ export function writeIdOf(
   request: FastifyRequest,
   parameters: Parameters,
   body: unknown,
-  { guard, node }: { readonly guard: RouteGuard; readonly node: AdminNode },
+  guard: RouteGuard,
 ): WriteId | undefined {
   const { method, headers } = request
   const key = headers['idempotency-key']
   if (key === undefined) return undefined
   return deriveWriteId({
     key: String(key),
-    // Below this level, a node of release 0.3.0 may serve the repeat, and it gives each certificate its own keys.
-    owner: node.keyLevel() >= featureLevels.idempotencyKeysPerUser ? guard.ownerOf(request) : callerOf(request).caller,
+    owner: guard.ownerOf(request),
     head: [method, parameters.canonical(), headers['if-match'], headers['if-none-match']],
     body: Buffer.isBuffer(body) ? body : JSON.stringify(body, sortFields),
   })

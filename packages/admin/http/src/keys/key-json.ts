@@ -13,7 +13,7 @@ export const entrySchema = named(
     {
       value: bytesText('The value'),
       bytes: integer('With `sizes`: the size of the value; absent once the page has read 16 MiB'),
-      revision: integer('Rises with each write of the key; absent at feature level 1'),
+      revision: integer('Rises with each write of the key'),
       ttlMs: integer('Approximate time left, if the key has a TTL'),
       lease: Type.Object({ key: bytesText('The key of the lease'), revision: integer('Its revision') }),
     },

@@ -66,7 +66,6 @@ export async function readPage(
     return { items: page.items, last: page.last ?? last }
   } catch (thrown) {
     const cause = toKvError(thrown)
-    if (cause.code === 'Unimplemented') return probe ?? plain()
     throw cause.code === 'HistoryLost' ? new KvError('TryLater', cause.message, { cause }) : cause
   } finally {
     if (id !== undefined) calls.close(id).catch(() => {})

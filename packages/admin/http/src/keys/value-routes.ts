@@ -2,10 +2,8 @@
 import { Type } from '@sinclair/typebox'
 import { KvError, toKvError } from '@base-kv/base'
 import {
-  type Consistency,
   type SnapshotClient,
   type KeyAt,
-  type KeyValue,
   type KeyWriter,
   showText,
   snapshotCalls,
@@ -45,7 +43,7 @@ export const valueRoutes = [
       const snapshot = snapshotOf(parameters)
       const entry = await valueSizes.read(key, (traffic) => {
         const client = authorize((user) => user.hasKey('read', DEFAULT_STORE, key), traffic)
-        return snapshot ? snapshotCalls(client).get(snapshot, key, true) : read(client, key, consistency)
+        return snapshot ? snapshotCalls(client).get(snapshot, key, true) : client.getEntry(key, { consistency })
       })
       if (!entry)
         throw new HttpError(404, 'NotFound', `key "${showText(key.subarray(0, 256))}" not found`, {
@@ -74,7 +72,7 @@ export const valueRoutes = [
     parameters: ['key', 'ttl', 'ttl_ms', 'lease', 'lease_revision'],
     headers: { ...CONDITIONS, ...IDEMPOTENCY_HEADER },
     body: 'bytes',
-    answers: named('PutResult', record({}, { revision: integer('Also in the ETag; absent at feature level 1') })),
+    answers: named('PutResult', record({ revision: integer('Also in the ETag') })),
     async handle(request) {
       const { parameters, body: value, reply, idempotent } = request
       const { key } = parameters
@@ -97,10 +95,7 @@ export const valueRoutes = [
         reply.header('etag', `"${revision}"`)
         return { revision }
       } catch (thrown) {
-        if (lease?.revision === NO_REVISION && toKvError(thrown).code === 'LeaseEnded') throw noTtl()
-        if (!isLevel1(thrown) || checks.length > 0 || ttlMs !== undefined || lease || idempotent) throw thrown
-        await client.put(key, value)
-        return {}
+        throw lease?.revision === NO_REVISION && toKvError(thrown).code === 'LeaseEnded' ? noTtl() : thrown
       }
     },
   }),
@@ -127,13 +122,6 @@ export const valueRoutes = [
     },
   }),
 ]
-
-function read(client: SnapshotClient, key: Uint8Array, consistency: Consistency): Promise<KeyValue | undefined> {
-  return client.getEntry(key, { consistency }).catch(async (thrown: unknown) => {
-    const value = await (isLevel1(thrown) ? client.get(key, { consistency }) : Promise.reject(thrown))
-    return value && { key, value }
-  })
-}
 
 /** No key has this revision. */
 const NO_REVISION = Number.MAX_SAFE_INTEGER
@@ -192,8 +180,6 @@ function parseTag(text: string): number | '*' | null {
   const [, , digits] = /^\s*(?:W\/)?("?)([1-9]\d{0,15})\1\s*$/.exec(text) ?? []
   return digits ? Number(digits) : text.trim() === '*' ? '*' : null
 }
-
-const isLevel1 = (thrown: unknown): boolean => thrown instanceof KvError && thrown.code === 'Unimplemented'
 
 const conditionFailed = (): KvError =>
   new HttpError(412, 'BadVersion', 'the condition on the revision of the key does not hold', {

@@ -11,11 +11,9 @@ export function localHint({ code, node, hint }: HealthProblem, nodes: readonly N
   return code === 'NodeDown' ? withCommand(hint, isMeant) : hint
 }
 
-/** The same for the hint of `can-stop`. A node before release 0.8.0 names the node that is down only in the text. */
+/** The same for the hint of `can-stop`. */
 export const localStopHint = (hint: string, down: NextStep['downNode']): string =>
-  withCommand(hint, ({ name, rpc }) =>
-    down ? name === down.name && rpc === down.address : hint.includes(`node ${name} (${rpc})`),
-  )
+  withCommand(hint, ({ name, rpc }) => name === down?.name && rpc === down.address)
 
 function withCommand(hint: string, isMeant: (node: ClusterNode) => boolean): string {
   return hint.replace(NODE_DOWN_HINT, (general) => {

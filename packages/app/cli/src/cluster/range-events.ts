@@ -67,12 +67,12 @@ export class RangeEvents {
     return [isUnavailable ? summary : 'every range is available again']
   }
 
-  async #leaderChanges(endpoints: string, store: string): Promise<LeaderChange[]> {
-    const placement = await callAdmin({ endpoints, store, timeout: TIMEOUT }, { path: '/store/placement' }).catch(
+  async #leaderChanges(endpoints: string, service: string): Promise<LeaderChange[]> {
+    const placement = await callAdmin({ endpoints, service, timeout: TIMEOUT }, { path: '/store/placement' }).catch(
       () => null,
     )
     if (!placement?.ranges?.length) return []
-    const before = this.#leaders.get(store)
+    const before = this.#leaders.get(service)
     const now = new Map<string, Leadership>()
     const changes: LeaderChange[] = []
     for (const { id, leader, term } of placement.ranges) {
@@ -83,9 +83,9 @@ export class RangeEvents {
       now.set(id, current)
       // The first leader of a range that a split has created replaces none.
       if (last ? last.leader !== current.leader : !before)
-        changes.push({ range: `${store} ${shortRangeId(id)}`, from: last?.leader, to: current.leader })
+        changes.push({ range: `${service} ${shortRangeId(id)}`, from: last?.leader, to: current.leader })
     }
-    this.#leaders.set(store, now)
+    this.#leaders.set(service, now)
     return changes
   }
 }

@@ -83,7 +83,7 @@ export async function remove(
   } finally {
     for (const { client } of clients) client.close()
   }
-  // A decommission is durable, and also covers a stopped node. If it is refused, as during an upgrade,
+  // A decommission is durable, and also covers a stopped node. If it is refused,
   // the others forget the node only if gossip brings them its marks before it stops.
   const decommission = { method: 'PUT', path: '/node/decommission', body: { node: name } } as const
   await callAdmin({ endpoints: endpoints.join() }, decommission).catch(() => sleep(GOSSIP_WAIT_MS))

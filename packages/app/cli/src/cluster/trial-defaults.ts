@@ -7,8 +7,8 @@ const FREE_PERCENT_KEY = 'storage.diskFreePercentMin'
 export const trialEnvironment: Readonly<Record<string, string>> = { [environmentName(FREE_PERCENT_KEY)]: '0' }
 
 /**
- * Adds `trialEnvironment`, unless the user has chosen a value. It is not written to the file, because an earlier release would
- * refuse the key, and a copy of the file would carry it into production.
+ * Adds `trialEnvironment`, unless the user has chosen a value. It is not written to the file, because a copy of the file
+ * would carry it into production.
  */
 export function withTrialDefaults(file: string, env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   try {

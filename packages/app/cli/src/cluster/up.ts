@@ -226,10 +226,7 @@ export interface StartNodesOptions {
   readonly basePort: number
   /** Recorded as stopped, and not started. */
   readonly brokers?: readonly BrokerPorts[]
-  /**
-   * The names of nodes to which the same applies. Absent if all are started.
-   * @internal
-   */
+  /** The names of nodes to which the same applies. Absent if all are started. */
   readonly except?: readonly string[]
   readonly mqttPort?: number | undefined
   readonly supervisor: ProcessIdentity | null

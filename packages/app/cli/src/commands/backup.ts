@@ -28,8 +28,8 @@ import { jsonLine, type SpanFlags, spanOf, writeOut } from './key-flags.ts'
 
 const PROGRESS_INTERVAL_MS = 2_000
 
-interface CreateFlags extends Omit<ClientFlags, 'store'> {
-  readonly store?: string | readonly string[]
+interface CreateFlags extends Omit<ClientFlags, 'service'> {
+  readonly service?: readonly string[]
   readonly allowPartial?: boolean
 }
 
@@ -40,8 +40,11 @@ interface RestoreFlags extends ClientFlags {
   readonly id?: string
 }
 
-export async function create(directory: string, { store, allowPartial, ...flags }: CreateFlags): Promise<void> {
-  const services = store === undefined ? undefined : [...new Set([store].flat())]
+export async function create(
+  directory: string,
+  { service: named, allowPartial, ...flags }: CreateFlags,
+): Promise<void> {
+  const services = named && [...new Set(named)]
   const onUnrecorded = (): void => printWarning('no node recorded the backup, so the metrics do not show it')
   const onDiverged = (service: string, range: RangeId): void =>
     printWarning(

@@ -1,5 +1,5 @@
 /** balancer why and what-if. */
-import { formatDuration, formatSize, KvError, toKvError } from '@base-kv/base'
+import { formatDuration, formatSize, KvError } from '@base-kv/base'
 import type { AdminResponses } from '@base-kv/http'
 import { callAdmin, withAdmin } from '../call-admin.ts'
 import type { ClientFlags } from '../client-options.ts'
@@ -7,6 +7,7 @@ import { whole } from '../command.ts'
 import { parseFormat, print, type Screen } from '../output/print.ts'
 import { type Cell, table } from '../output/table.ts'
 import { distinctRules, parseRules, type RuleValue } from '../parse-rules.ts'
+import { asTyped } from '../program-name.ts'
 import { Names, nodeNames } from './balancer-names.ts'
 import { fetchNamed } from './balancer.ts'
 
@@ -19,9 +20,7 @@ const REPLY_MS = 5_000
 
 type RangeExplanation = AdminResponses['GET /store/balancer/why']['ranges'][number]
 type Explanation = RangeExplanation['balancers'][number]
-type WhatIfResult = AdminResponses['POST /store/balancer/what-if']
-/** Older nodes omit `caveats`. */
-type Projection = Omit<WhatIfResult, 'caveats'> & Partial<WhatIfResult>
+type Projection = AdminResponses['POST /store/balancer/what-if']
 export type NodeLoad = Projection['nodes'][number]
 
 export async function why(flags: ClientFlags & { range?: string }): Promise<void> {
@@ -122,15 +121,9 @@ export async function whatIf(flags: WhatIfFlags): Promise<void> {
 /** With a short `--timeout`, the node is asked to end the simulation early and return what it has. */
 function simulate(flags: ClientFlags, scenario: object): Promise<Projection> {
   return withAdmin(flags, (admin) => {
-    const post = (body: object) => admin.call<Projection>({ method: 'POST', path: '/store/balancer/what-if', body })
     const timeLimitMs = Math.ceil(admin.leftMs() - Math.min(REPLY_MS, admin.leftMs() / 3))
-    if (timeLimitMs >= SIMULATION_MAX_MS) return post(scenario)
-    return post({ ...scenario, timeLimitMs }).catch((thrown: unknown) => {
-      const { code, reason } = toKvError(thrown)
-      // Older nodes reject the field.
-      if (code === 'BadRequest' && reason === 'timeLimitRejected') return post(scenario)
-      throw thrown
-    })
+    const body = timeLimitMs >= SIMULATION_MAX_MS ? scenario : { ...scenario, timeLimitMs }
+    return admin.call<Projection>({ method: 'POST', path: '/store/balancer/what-if', body })
   })
 }
 
@@ -201,7 +194,7 @@ function projectionText(projection: Projection, names: Names, screen: Screen | n
   return [
     `lost quorums: ${lostQuorums.length}; moves: ${moveCount}; data copied: ${formatSize(bytesMoved)}${converged ? '' : '; stopped before converging'} (nothing was changed)\n`,
     ...(projection.throughput ? [`${projection.throughput.reason}\n`] : []),
-    ...(projection.caveats ?? []).map((caveat) => `warning: ${caveat}\n`),
+    ...projection.caveats.map((caveat) => `warning: ${caveat}\n`),
     ...section(
       screen,
       ['LOST QUORUM', 'VOTERS', 'LIVE'],
@@ -217,13 +210,13 @@ function projectionText(projection: Projection, names: Names, screen: Screen | n
     ...section(
       screen,
       ['MOVE', 'DATA', 'WHY'],
-      moves.map(({ command, bytes, reason }) => [names.command(command), formatSize(bytes), names.reason(reason)]),
+      moves.map(({ command, bytes, reason }) => [names.command(command), formatSize(bytes), asTyped(reason)]),
       moveCount,
     ),
     ...section(
       screen,
       ['BLOCKED', 'WHY'],
-      blocked.map(({ range, reason }) => [names.range(range), names.reason(reason)]),
+      blocked.map(({ range, reason }) => [names.range(range), asTyped(reason)]),
     ),
     table(['NODE', 'ZONE', ...(hasMachines ? ['MACHINE'] : []), 'LEADERS', 'REPLICAS', 'DATA', 'KEYS/S'], placement, {
       screen,

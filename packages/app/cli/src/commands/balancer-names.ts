@@ -9,8 +9,6 @@ import { fetchStores } from './inspect.ts'
 
 type CommandJson = Read['/store/balancer/plan']['commands'][number]['command']
 
-const STORE_ID = /(store )?([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})/g
-
 /** By store ID, in the order of the names. Includes nodes that are down. */
 export async function nodeNames(flags: ClientFlags): Promise<ReadonlyMap<string, string>> {
   return new Map((await fetchStores(flags)).map(({ store, node }) => [store, node]))
@@ -31,13 +29,6 @@ export class Names {
     return this.#nodes.get(store) ?? (parseStoreId(store) ? shortStore(store) : store)
   }
 
-  /** Older nodes leave store IDs in their reasons. */
-  reason(text: string): string {
-    const named = (match: string, prefix: string | undefined, id: string): string =>
-      this.#nodes.get(id) ?? (prefix ? prefix + shortStore(id) : match)
-    return asTyped(text.replaceAll(STORE_ID, named))
-  }
-
   command(command: CommandJson): string {
     const { kind, voters = [], learners = [], target = '', key, right } = command
     const range = this.range(command.range)
@@ -56,6 +47,6 @@ export class Names {
 
   /** A command, if there is one, and the reason. */
   decision({ command, reason }: { command?: CommandJson | null; reason: string }): string {
-    return command ? `${this.command(command)} (${this.reason(reason)})` : this.reason(reason)
+    return command ? `${this.command(command)} (${asTyped(reason)})` : asTyped(reason)
   }
 }

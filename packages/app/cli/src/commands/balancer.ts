@@ -1,5 +1,5 @@
 /** balancer list, state, enable, disable, rules, plan and log, through the admin API. */
-import { KvError, toKvError } from '@base-kv/base'
+import { toKvError } from '@base-kv/base'
 import { shortStore } from '@base-kv/health'
 import { ZONES_RULE } from '@base-kv/runtime/internal'
 import { callAdmin, type Read } from '../call-admin.ts'
@@ -172,7 +172,7 @@ export async function rulesSet(name: string, given: readonly string[], flags: Cl
     const specs = named.find(({ className, shortName, aliases }) =>
       [className, shortName, ...aliases].includes(name),
     )?.rules
-    const service = (flags.store ?? 'kv.store') === 'kv.store' ? '' : ` --service ${flags.store}`
+    const service = (flags.service ?? 'kv.store') === 'kv.store' ? '' : ` --service ${flags.service}`
     const ruleRemarks = Object.entries(body).flatMap(([rule, value]) => {
       const reason = whyInactive(states, rule, value)
       if (reason !== undefined) return `${rule} is not in effect: ${reason}`
@@ -190,20 +190,7 @@ export async function rulesSet(name: string, given: readonly string[], flags: Cl
     { method: 'PUT', path: RULES, body },
     `${name}: set ${rulesText(body, parseFormat(flags.output))}`,
     remarks,
-  ).catch(async (thrown: unknown) => {
-    throw ZONES_RULE in body ? await explainZonesRefusal(thrown, flags) : thrown
-  })
-}
-
-/** Releases up to 0.5.0 have no rules with lists, and refuse the rule like a misspelt one. */
-async function explainZonesRefusal(thrown: unknown, flags: ClientFlags): Promise<unknown> {
-  const { code } = toKvError(thrown)
-  const named = code === 'BadRequest' ? await fetchNamed(flags).catch(() => null) : null
-  if (!named || named.some(({ listRules }) => listRules)) return thrown
-  return new KvError(code, `${ZONES_RULE} needs release 0.6.0 or later on every node`, {
-    hint: 'upgrade the nodes first',
-    cause: thrown,
-  })
+  )
 }
 
 /** @param given names of rules; none: all */
@@ -244,9 +231,9 @@ export async function plan(flags: ClientFlags): Promise<void> {
     ...json.commands.map(({ balancer, reason, command }) => [
       shown(balancer),
       names.command(command),
-      names.reason(reason),
+      asTyped(reason),
     ]),
-    ...json.idle.map(({ balancer, reason }) => [shown(balancer), undefined, names.reason(reason)]),
+    ...json.idle.map(({ balancer, reason }) => [shown(balancer), undefined, asTyped(reason)]),
   ]
   await print(format, {
     json,
@@ -288,7 +275,7 @@ export async function log(flags: ClientFlags): Promise<void> {
     shown(balancer),
     what,
     command && names.command(command),
-    names.reason(reason),
+    asTyped(reason),
   ])
   await print(format, {
     json,
@@ -320,7 +307,7 @@ async function fetchDecisions(flags: ClientFlags): Promise<Read['/store/history/
   try {
     return await callAdmin(flags, { path: '/store/history/decisions' })
   } catch (thrown) {
-    // Older nodes lack this route, and one that is starting has no history yet.
+    // A node that is starting has no history yet.
     if (['Unreachable', 'DeadlineExceeded'].includes(toKvError(thrown).code)) throw thrown
     return { decisions: await callAdmin(flags, { path: '/store/balancer/log' }), unanswered: [] }
   }

@@ -31,7 +31,6 @@ export async function recoverCluster(flags: RecoverFlags): Promise<void> {
     })
   }
   const coordinator = await chooseCoordinator(flags)
-  // Earlier releases reject fields that they do not know.
   const request = {
     lost: flags.lost ? names(flags.lost) : [],
     ...(flags.lostMachine && { lostMachines: names(flags.lostMachine) }),

@@ -20,7 +20,7 @@ export async function compact(flags: ClientFlags & RangeSelector & { node?: stri
       error ?? 'compacted',
     ])
   await print(format, {
-    json: { storeName: flags.store ?? 'kv.store', nodes },
+    json: { storeName: flags.service ?? 'kv.store', nodes },
     table: () => table(['NODE', 'BEFORE', 'AFTER', 'RESULT'], rows(formatSize)),
     raw: () =>
       rows(String)

@@ -1,7 +1,7 @@
 /** `export` and `import`: keys are streamed in both directions. The formats that `import` reads are in ../import/. */
 import { randomBytes } from 'node:crypto'
 import { KvError, limits, toKvError } from '@base-kv/base'
-import { type Entry, type KeyValue, type SnapshotClient, type ScanRange } from '@base-kv/client/internal'
+import { type Entry, type KeyValue, type SnapshotClient } from '@base-kv/client/internal'
 import type { ClientFlags } from '../client-options.ts'
 import { openInput } from '../import/input.ts'
 import { atPlace, type ImportRecord, type ReadFlags } from '../import/record.ts'
@@ -17,12 +17,17 @@ export async function exportKeys(flags: ClientFlags & SpanFlags & { readonly sna
   if ((flags.output ?? 'json') !== 'json')
     throw new KvError('BadRequest', 'export always writes JSON Lines', { hint: 'remove -o' })
   const range = { ...spanOf(flags), metadata: true }
+  const { snapshot = true } = flags
   const progress = new Progress('exported')
   endWhenReaderLeaves()
   let guessed = 0
   await withKeys(flags, (client) =>
     reading(async () => {
-      for await (const { page, asOfMs } of pagesOf(client, range, flags.snapshot ?? true)) {
+      let beganMs: number | undefined
+      for await (const page of client.scanPages(range, { snapshot })) {
+        beganMs ??= Date.now()
+        // In a snapshot, all TTLs count from its instant.
+        const asOfMs = snapshot ? beganMs : Date.now()
         const ttls = await ttlsOf(client, page)
         const leasesReadMs = Date.now()
         guessed += ttls.filter((ttlMs) => ttlMs === null).length
@@ -50,29 +55,6 @@ export async function exportKeys(flags: ClientFlags & SpanFlags & { readonly sna
 }
 
 /**
- * A cluster with nodes of an earlier release has no snapshots, and is exported as that release did.
- * `asOfMs` is the time from which the TTLs of a page count. In a snapshot, they all count from its instant.
- */
-async function* pagesOf(
-  client: SnapshotClient,
-  range: ScanRange,
-  snapshot: boolean,
-): AsyncGenerator<{ page: KeyValue[]; asOfMs: number }> {
-  let beganMs: number | undefined
-  try {
-    for await (const page of client.scanPages(range, { snapshot })) {
-      beganMs ??= Date.now()
-      yield { page, asOfMs: snapshot ? beganMs : Date.now() }
-    }
-  } catch (thrown) {
-    const error = toKvError(thrown)
-    if (!snapshot || beganMs !== undefined || error.code !== 'Unimplemented') throw error
-    process.stderr.write(`warning: the export is not a snapshot, because ${error.message}\n`)
-    yield* pagesOf(client, range, false)
-  }
-}
-
-/**
  * A lease cannot move to another cluster, so a leased key is exported with the time that its lease has left.
  * @returns the TTL of each key; null if the user may not read its lease
  */
@@ -82,8 +64,7 @@ function ttlsOf(client: SnapshotClient, page: readonly KeyValue[]): Promise<(num
     page.map(async ({ ttlMs, lease }) => {
       if (!lease) return ttlMs
       const name = Buffer.from(lease.key).toString('latin1')
-      if (!leases.has(name)) leases.set(name, client.getEntry(lease.key).catch(nullIfDenied))
-      const entry = await leases.get(name)
+      const entry = await leases.getOrInsertComputed(name, () => client.getEntry(lease.key).catch(nullIfDenied))
       if (entry === null) return null
       return entry?.revision === lease.revision ? entry.ttlMs : 0
     }),
@@ -125,8 +106,8 @@ export async function importKeys(
         progress.clear()
         printWarning(warning)
       })
-      // The value limit is a setting of the nodes, and a TTL depends on the cluster's feature level.
-      for (const sample of summary?.samples ?? []) await checkWithCluster(client, sample)
+      // The value limit is a setting of the nodes.
+      if (summary?.largest) await checkWithCluster(client, summary.largest)
       for (const warning of summary?.warnings ?? []) printWarning(warning)
       progress.total = summary?.count ?? null
       for await (const chunk of chunks) await writeChunk(client, chunk, { ifAbsent, progress, skipped })

@@ -44,7 +44,7 @@ export async function status(flags: ClientFlags): Promise<number> {
   }
   const mqtt = list && (await withTenants(list))
   const { summary, nodes: members, ...details } = health
-  const service = flags.store ?? 'kv.store'
+  const service = flags.service ?? 'kv.store'
   const heading = health.services.some(({ name }) => name !== service)
     ? `Nodes and ranges of ${service} (--service selects another service):\n`
     : ''

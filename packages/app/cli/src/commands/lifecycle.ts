@@ -57,20 +57,6 @@ function selectionOf(names: readonly string[], { machine }: LifecycleFlags): Sel
   })
 }
 
-/** Releases up to 0.3.0 take a list for one name, and know no machines. Release 0.4.0 decommissions only one node. */
-function explainEarlierRelease(thrown: unknown, selection: Selection): unknown {
-  const { code, message } = toKvError(thrown)
-  const isRefused =
-    'node' in selection
-      ? selection.node.includes(',') &&
-        (code === 'BadRequest' || (code === 'NotFound' && message.includes(`"${selection.node}"`)))
-      : selection.machine !== '' && code === 'BadRequest'
-  if (!isRefused) return thrown
-  return new KvError('Unimplemented', 'the contacted node runs a release that judges only one node at a time', {
-    hint: 'choose an upgraded node with --endpoints, or handle the nodes one at a time',
-  })
-}
-
 const showNames = (node: string): string => node.replaceAll(',', ', ')
 
 export async function changeLifecycle(
@@ -177,7 +163,7 @@ async function request(
     } catch (thrown) {
       const { code } = toKvError(thrown)
       if (attempt === REQUEST_ATTEMPTS_MAX || (code !== 'OutcomeUnknown' && code !== 'Unreachable'))
-        throw withRepeatHint(explainEarlierRelease(thrown, selection))
+        throw withRepeatHint(thrown)
     }
   }
 }
@@ -187,10 +173,7 @@ export async function canStop(names: readonly string[], flags: LifecycleFlags): 
   const selection = selectionOf(names, flags)
   const format = parseFormat(flags.output)
   const deadlineMs = performance.now() + parseDuration(flags.timeout)
-  const check = async () =>
-    callAdmin(await chooseCoordinator(flags), { path: '/node/can-stop', query: selection }).catch((thrown: unknown) => {
-      throw explainEarlierRelease(thrown, selection)
-    })
+  const check = async () => callAdmin(await chooseCoordinator(flags), { path: '/node/can-stop', query: selection })
   let answer = await check()
   for (let shown = ''; flags.wait && !answer.canStop && performance.now() < deadlineMs; answer = await check()) {
     const [reason = ''] = answer.reasons

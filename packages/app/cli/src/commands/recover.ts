@@ -28,7 +28,6 @@ import { printRange } from './manage.ts'
 export interface RecoverFlags extends ClientFlags {
   /** The surviving replica. */
   readonly node: string
-  readonly service?: string
   readonly range?: string
   readonly all?: boolean
   readonly acceptDataLoss?: boolean
@@ -41,8 +40,8 @@ export async function recover(given: RecoverFlags): Promise<void> {
       hint: 'pass --accept-data-loss if they are permanently lost',
     })
   }
-  const { node: survivorName, service = 'kv.store', ...rest } = given
-  const flags = { ...rest, store: service }
+  const { node: survivorName, ...flags } = given
+  const { service = 'kv.store' } = flags
   const format = parseFormat(flags.output)
   if (flags.all && flags.range !== undefined) {
     throw new KvError('BadRequest', '--all and --range are mutually exclusive')

@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { constants } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { convertProcessSignalToExitCode } from 'node:util'
 import { KvError } from '@base-kv/base'
 import { cloneRoot } from '../installation.ts'
 
@@ -25,6 +25,6 @@ export function runScript(name: string, args: readonly string[]): Promise<number
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => child.kill(signal))
   return new Promise((resolve, reject) => {
     child.on('error', reject)
-    child.on('exit', (code, signal) => resolve(code ?? 128 + (signal ? constants.signals[signal] : 0)))
+    child.on('exit', (code, signal) => resolve(code ?? convertProcessSignalToExitCode(signal as NodeJS.Signals)))
   })
 }

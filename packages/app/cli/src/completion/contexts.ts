@@ -45,7 +45,7 @@ const PATH_PLACEHOLDER = /^(?:file|path|dir|directory)$/
 export function contextsOf(command: Command, path: string = command.name()): Context[] {
   const help = command.createHelp()
   const children = help.visibleCommands(command)
-  const leading = children.length > 0 ? addClientOptions(new Command()).options.filter(({ hidden }) => !hidden) : []
+  const leading = children.length > 0 ? addClientOptions(new Command()).options : []
   const context: Context = {
     path,
     words: [

@@ -43,8 +43,8 @@ const FORMAT_FLAGS = [
 
 export interface Summary {
   readonly count: number
-  /** The record with the largest value, and the first with a TTL. */
-  readonly samples: readonly ImportRecord[]
+  /** The record with the largest value. Undefined if there is none. */
+  readonly largest: ImportRecord | undefined
   readonly warnings: readonly string[]
 }
 
@@ -88,7 +88,6 @@ async function checkAll(input: Input, format: Format, flags: ReadFlags): Promise
   const seen = EDITED.includes(format) ? new SeenKeys() : undefined
   let count = 0
   let largest: ImportRecord | undefined
-  let expiring: ImportRecord | undefined
   for await (const record of READERS[format](input, flags, warn)) {
     checkSizes(record)
     if (seen && !seen.add(record))
@@ -97,12 +96,11 @@ async function checkAll(input: Input, format: Format, flags: ReadFlags): Promise
         READERS[format](input, flags, () => {}),
       )
     count++
-    if (record.ttlMs !== undefined) expiring ??= record
     if (!largest || record.value.length > largest.value.length) largest = record
   }
   return {
     count,
-    samples: [...new Set([largest, expiring])].filter((record) => record !== undefined),
+    largest,
     warnings: [...warnings].map(
       ([message, { place, more }]) => `${place}${more ? ` and ${more} more` : ''}: ${message}`,
     ),

@@ -1,6 +1,6 @@
 /** An MQTT client that stays connected: when a connection fails, it moves to the next broker and retries its requests. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { isRetryable, KvError, toKvError, withResolvers } from '@base-kv/base'
+import { isRetryable, KvError, toKvError } from '@base-kv/base'
 import type { IPublishPacket, ISubscribePacket, Packet } from 'mqtt-packet'
 import { type Identity, MqttConnection } from './mqtt-connection.ts'
 import type { BrokerAddress, MqttSettings } from './mqtt-settings.ts'
@@ -23,7 +23,7 @@ export class MqttClient {
   readonly #settings: MqttSettings
   readonly #ending = new AbortController()
   #connection: MqttConnection | undefined
-  #ready = withResolvers<MqttConnection>()
+  #ready = Promise.withResolvers<MqttConnection>()
   /** Why the latest connection or attempt failed, and when. */
   #failure: { readonly error: KvError; readonly atMs: number } | undefined
   #subscription: ISubscribePacket | undefined
@@ -110,7 +110,7 @@ export class MqttClient {
         wasConnected = true
         this.#ready.resolve(connection)
         const error = await connection.closed
-        this.#ready = withResolvers()
+        this.#ready = Promise.withResolvers()
         this.#failure = { error, atMs: performance.now() }
       } catch (thrown) {
         const error = toKvError(thrown)

@@ -1,7 +1,7 @@
 /** One MQTT 3.1.1 connection, with as much of the protocol as the workload needs: QoS 1 and SUBSCRIBE. */
 import { connect, isIP, type Socket } from 'node:net'
 import { connect as connectTls, TLSSocket } from 'node:tls'
-import { KvError, withResolvers } from '@base-kv/base'
+import { KvError } from '@base-kv/base'
 import * as mqtt from 'mqtt-packet'
 import type { BrokerAddress, MqttSettings } from './mqtt-settings.ts'
 
@@ -144,7 +144,7 @@ export class MqttConnection {
 
   #ask(id: number, packet: mqtt.Packet): Promise<mqtt.Packet> {
     if (this.#socket.destroyed) return this.closed.then((error) => Promise.reject(error))
-    const reply = withResolvers<mqtt.Packet>()
+    const reply = Promise.withResolvers<mqtt.Packet>()
     this.#pending.set(id, reply)
     this.#write(packet)
     return reply.promise

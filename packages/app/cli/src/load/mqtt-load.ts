@@ -54,8 +54,8 @@ export async function loadMqtt(flags: Flags): Promise<number> {
       counts: () => traffic.counts,
       progressHeader: ['RECONNECTS', 'RANGES'],
       async progress() {
-        const ranges = async (store: string) =>
-          `${store}=${(await storeLoad({ ...flags, store }))?.ranges.length ?? '?'}`
+        const ranges = async (service: string) =>
+          `${service}=${(await storeLoad({ ...flags, service }))?.ranges.length ?? '?'}`
         return [traffic.counts.reconnects, (await Promise.all(SERVICES.map(ranges))).join(' ')]
       },
       finish: () => traffic.drain(signal),

@@ -3,8 +3,8 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import { closeSync, openSync } from 'node:fs'
-import { constants } from 'node:os'
 import { fileURLToPath } from 'node:url'
+import { convertProcessSignalToExitCode } from 'node:util'
 import { KvError, showBytes } from '@base-kv/base'
 import type { Lock } from '@base-kv/client/internal'
 import { escapeControls } from '../output/escape.ts'
@@ -123,7 +123,7 @@ function hasTerminal(): boolean {
 
 const exitCodeOf = (child: ChildProcess, program: string): Promise<number> =>
   once(child, 'exit').then(
-    ([code, signal]) => (code as number | null) ?? 128 + constants.signals[signal as NodeJS.Signals],
+    ([code, signal]) => (code as number | null) ?? convertProcessSignalToExitCode(signal as NodeJS.Signals),
     ({ code }: NodeJS.ErrnoException) => {
       say(`error BAD_REQUEST: cannot run "${program}" (${code}); name an executable after --`)
       // As in a shell.

@@ -173,7 +173,7 @@ const needlessRecovery = (line: string, answer: RegExp): Cell => {
 }
 
 const recoveries: Cell[] = [
-  needlessRecovery('range recover --range RANGE --store n3 --accept-data-loss --lost n1', /has a leader/),
+  needlessRecovery('range recover --range RANGE --node n3 --accept-data-loss --lost n1', /has a leader/),
   needlessRecovery('cluster recover --accept-data-loss', /No reachable range has lost its quorum/),
   needlessRecovery('cluster recover --lost n2 --accept-data-loss', /node n2 is running/),
 ]
@@ -229,7 +229,7 @@ const pin = (flags: string, count: number, refusedUnder: FaultName[]): Cell => (
 
 const balancers: Cell[] = [
   prints('balancer list', /replica-count +disabled/),
-  prints('balancer list --store retain.store', /replica-count +enabled/, ['lost service']),
+  prints('balancer list --service retain.store', /replica-count +enabled/, ['lost service']),
   prints('balancer state replica-count', listsHealthy('disabled')),
   toggle('enable'),
   toggle('disable'),
@@ -267,7 +267,7 @@ const backup = (flags: string, refusedUnder: FaultName[], services: (site: Turn)
 
 const backups: Cell[] = [
   backup('', [...KV_OUTAGE, 'lost service'], () => SERVICES.length),
-  backup(' --store inbox.store', [], () => 1),
+  backup(' --service inbox.store', [], () => 1),
   backup(' --allow-partial', [], () => 2),
 ]
 
@@ -281,18 +281,18 @@ async function stored(site: Turn) {
 }
 
 const brokers: Cell[] = [
-  prints('sub match kept', /kept +kept/, ['lost service']),
-  prints('inbox list', /kept/),
-  prints('inbox show kept', /FILTER[^]*kept/),
+  prints('mqtt subscription match kept', /kept +kept/, ['lost service']),
+  prints('mqtt session list', /kept/),
+  prints('mqtt session show kept', /FILTER[^]*kept/),
   {
-    line: 'inbox del CLIENT',
+    line: 'mqtt session del CLIENT',
     verify: async (site) => expect(await (await stored(site)).hasSession()).toBe(false),
     unchanged: async (site) => expect(await (await stored(site)).hasSession()).toBe(true),
   },
-  prints('retain list', /kept/, ['lost service']),
-  prints('retain get kept', /payload/, ['lost service']),
+  prints('mqtt retained list', /kept/, ['lost service']),
+  prints('mqtt retained get kept', /payload/, ['lost service']),
   {
-    line: 'retain del CLIENT',
+    line: 'mqtt retained del CLIENT',
     refusedUnder: ['lost service'],
     verify: async (site) => expect(await (await stored(site)).hasMessage()).toBe(false),
   },
