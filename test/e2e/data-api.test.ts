@@ -278,7 +278,9 @@ describe('CLI', () => {
     await cluster.ok(['import', '--from', 'env'], { stdin: 'moved/env="a b"' })
     const path = join(cluster.folder, 'sheet.csv')
     await writeFile(path, '\ufeffPrices;\r\nSKU;Price\r\nmoved/csv;1,50 €\r\n', 'utf16le')
-    expect(await cluster.run(['import', path, '--from', 'csv', '--key-column', 'sku'])).toMatchObject({
+    expect(
+      await cluster.run(['import', path, '--encoding', 'utf-16', '--from', 'csv', '--key-column', 'sku']),
+    ).toMatchObject({
       code: 0,
       stderr: expect.stringContaining('warning: line 1: a title'),
     })

@@ -177,7 +177,7 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
         'the format; json is one object of keys and values, and jsonl is what export writes',
       ).choices(['csv', 'env', 'json', 'jsonl', 'etcd', 'consul']),
     )
-    .option('--encoding <name>', 'for text that is not UTF-8 or UTF-16, such as windows-1252')
+    .option('--encoding <name>', 'for text that is not UTF-8, such as windows-1252 or utf-16')
     .option('--delimiter <char>', 'CSV: the separator, or tab (default: detected)')
     .option('--header <line>', 'CSV: the line number of the column names, or none (default: detected)')
     .option('--key-column <column>', 'CSV: the name or number of the column with the keys')

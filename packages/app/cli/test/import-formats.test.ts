@@ -125,17 +125,20 @@ describe('encodings', () => {
   const utf16 = (mark: string) => Buffer.from(`${mark}a=ü😀\r\n`, 'utf16le')
   const ANSI = Buffer.from('a=1\nM\xfcller=\x80', 'latin1')
   accepts({ from: 'env' }, [
-    [utf16('\ufeff'), ['a=ü😀']],
-    [utf16('\ufeff').swap16(), ['a=ü😀']],
-    [utf16(''), ['a=ü😀']],
+    ['\ufeffa=ü😀\r\n', ['a=ü😀']],
+    [utf16('\ufeff'), ['a=ü😀'], { encoding: 'utf-16' }],
+    [utf16('\ufeff').swap16(), ['a=ü😀'], { encoding: 'utf-16be' }],
+    [utf16(''), ['a=ü😀'], { encoding: 'utf-16' }],
     [ANSI, ['a=1', 'Müller=€'], { encoding: 'windows-1252' }],
   ])
   refuses({ from: 'env' }, [
-    [ANSI, /line 2: .*not valid UTF-8.*--encoding windows-1252/],
+    [ANSI, /not valid UTF-8.*--encoding windows-1252/],
     [Buffer.from('a=€').subarray(0, -1), /not valid UTF-8/],
-    ['\ufeffa=1', /is in UTF-8/, { encoding: 'windows-1252' }],
+    [utf16('\ufeff'), /not valid UTF-8.*--encoding utf-16/],
+    [Buffer.from('a=1', 'utf16le'), /zero bytes.*--encoding utf-16/],
+    [utf16('\ufeff'), /zero bytes.*--encoding utf-16/, { encoding: 'windows-1252' }],
     ['a=1', /unknown encoding/, { encoding: 'ansi' }],
-    ['PK\x03\x04', /workbook/],
+    ['PK\x03\x04\x14\x00', /workbook/],
   ])
 })
 
@@ -228,7 +231,7 @@ describe('.env', () => {
     ['A="..\\node_modules"', /backslash/],
     ['A="build\\release"', /backslash/],
     ['A=`pwd`', /backticks/],
-    [Buffer.concat([Buffer.from('A=1\n'), Buffer.from('B=2\n', 'utf16le')]), /line 2: .*mixes UTF-8 and UTF-16/],
+    [Buffer.concat([Buffer.from('A=1\n'), Buffer.from('B=2\n', 'utf16le')]), /zero bytes, as UTF-16/],
     ['A=1\nB=2\x1a', /line 2: .*Ctrl-Z/],
     ['A="1\nB=2', /line 1: .*no closing quote/],
     ['A="1\nB="2"', /line 1: .*no closing quote/],

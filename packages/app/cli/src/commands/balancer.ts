@@ -228,11 +228,7 @@ export async function plan(flags: ClientFlags): Promise<void> {
     json.expected.flatMap(({ id }) => id ?? []),
   )
   const rows = [
-    ...json.commands.map(({ balancer, reason, command }) => [
-      shown(balancer),
-      names.command(command),
-      asTyped(reason),
-    ]),
+    ...json.commands.map(({ balancer, reason, command }) => [shown(balancer), names.command(command), asTyped(reason)]),
     ...json.idle.map(({ balancer, reason }) => [shown(balancer), undefined, asTyped(reason)]),
   ]
   await print(format, {

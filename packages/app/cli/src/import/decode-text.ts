@@ -1,88 +1,39 @@
 import { KvError } from '@base-kv/base'
-import { invalid, quoted } from './record.ts'
+import { quoted } from './record.ts'
 
-const HEAD_BYTES = 4
-/** The patterns match the first bytes, in hexadecimal. */
-const NOT_TEXT = [
-  [/^(?:504b0304|d0cf11e0)/, 'a workbook or a ZIP archive', 'save the sheet as "CSV UTF-8", and use --from csv'],
-  [/^1f8b/, 'compressed with gzip', 'pipe it through gunzip'],
-  [/^(?:fffe0000|0000feff)/, 'in UTF-32', 'save it as UTF-8'],
-  [/^0000/, 'binary data', 'export the keys as text, such as with `etcdctl get --prefix "" -w json`'],
-] as const
-/** Without a byte order mark, UTF-16 shows in the zero byte of its first character. */
-const SIGNATURES = [
-  [/^efbbbf/, 'utf-8'],
-  [/^(?:fffe|..00)/, 'utf-16le'],
-  [/^(?:feff|00)/, 'utf-16be'],
-] as const
+const HINT =
+  'name its encoding, such as --encoding windows-1252, --encoding utf-16 or --encoding utf-16be; ' +
+  'save a workbook as "CSV UTF-8", and decompress an archive'
 
 /**
- * Decodes UTF-8, UTF-16 or the named encoding, and removes a byte order mark. Other encodings are never guessed, because
- * the same bytes are valid in most of them.
+ * Decodes UTF-8 or the named encoding, and removes its byte order mark. An encoding is never guessed, because the same bytes
+ * are valid in most of them.
  * @throws KvError BadRequest
  */
-export async function* decodeText(input: AsyncIterable<Buffer>, label: string | undefined): AsyncGenerator<string> {
-  let head = Buffer.alloc(0)
-  let decode: Decode | undefined
-  for await (const bytes of input) {
-    if (decode) {
-      yield decode(bytes)
-      continue
+export async function* decodeText(input: AsyncIterable<Buffer>, encoding = 'utf-8'): AsyncGenerator<string> {
+  const decoder = decoderOf(encoding)
+  const refusal = (problem: string): KvError => new KvError('BadRequest', `the input ${problem}`, { hint: HINT })
+  const decode = (bytes?: Buffer): string => {
+    let text: string
+    try {
+      text = decoder.decode(bytes, { stream: bytes !== undefined })
+    } catch {
+      throw refusal(`is not valid ${encoding.toUpperCase()}`)
     }
-    head = Buffer.concat([head, bytes])
-    if (head.length < HEAD_BYTES) continue
-    decode = decoder(encodingOf(head, label))
-    yield decode(head)
+    // UTF-16 without a byte order mark can be valid UTF-8.
+    if (text.includes('\0')) throw refusal('contains zero bytes, as UTF-16 and binary files do')
+    return text
   }
-  if (!decode) {
-    decode = decoder(encodingOf(head, label))
-    yield decode(head)
-  }
+  for await (const bytes of input) yield decode(bytes)
   yield decode()
 }
 
-/** A call without bytes marks the end. */
-type Decode = (bytes?: Buffer) => string
-
-function decoder(encoding: string): Decode {
-  const strict = new TextDecoder(encoding, { fatal: true })
-  // The strict decoder does not say where it failed. This one puts a replacement character there.
-  const lenient = new TextDecoder(encoding)
-  let line = 1
-  return (bytes) => {
-    const options = { stream: bytes !== undefined }
-    const text = lenient.decode(bytes, options)
-    try {
-      strict.decode(bytes, options)
-    } catch {
-      throw invalid(
-        `line ${line + text.slice(0, text.indexOf('\ufffd')).split('\n').length - 1}`,
-        `the text is not valid ${encoding.toUpperCase()}`,
-        'save the file as UTF-8, or name its encoding, such as --encoding windows-1252',
-      )
-    }
-    line += text.split('\n').length - 1
-    return text
-  }
-}
-
-function encodingOf(head: Buffer, label: string | undefined): string {
-  const start = head.toString('hex', 0, HEAD_BYTES)
-  for (const [pattern, kind, hint] of NOT_TEXT)
-    if (pattern.test(start)) throw new KvError('BadRequest', `the input is ${kind}`, { hint })
-  const found = SIGNATURES.find(([pattern]) => pattern.test(start))?.[1]
-  if (label === undefined) return found ?? 'utf-8'
-  const named = canonicalName(label)
-  if (found === undefined || found === named) return named
-  throw new KvError('BadRequest', `the input is in ${found.toUpperCase()}, not ${label}`, { hint: 'remove --encoding' })
-}
-
-function canonicalName(label: string): string {
+function decoderOf(encoding: string): InstanceType<typeof TextDecoder> {
   try {
-    return new TextDecoder(label).encoding
+    return new TextDecoder(encoding, { fatal: true })
   } catch (cause) {
-    throw new KvError('BadRequest', `unknown encoding ${quoted(label)}`, {
-      hint: 'use a name such as windows-1252, iso-8859-2, macintosh or shift_jis',
+    throw new KvError('BadRequest', `unknown encoding ${quoted(encoding)}`, {
+      hint: 'use a name such as utf-16, windows-1252, iso-8859-2, macintosh or shift_jis',
       cause,
     })
   }

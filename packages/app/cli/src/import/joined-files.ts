@@ -8,5 +8,4 @@ export function refuseJoinMarks(place: string, line: string): void {
   const hint = 'if several files were joined, import them one at a time'
   if (line.startsWith('\ufeff')) throw invalid(place, 'the line starts with a byte order mark', hint)
   if (line.endsWith('\u001a')) throw invalid(place, 'the line ends with the end-of-file mark Ctrl-Z', hint)
-  if (line[1] === '\0') throw invalid(place, 'the file mixes UTF-8 and UTF-16', hint)
 }
