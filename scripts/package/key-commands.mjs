@@ -14,12 +14,12 @@ const IMPLEMENTATIONS = /^\.\/commands\/(?:data|scan|txn)\.js$/
 const MESSAGE = /^ {8}v1\.(\w+) = \(function\(\) \{$([^]*?)^ {8}\}\)\(\);$/gm
 
 /**
- * Bundles from dist/, which must be up to date. The script is a function of `require` and `__dirname`.
+ * Bundles from dist/, which must be up to date.
  *
  * @returns {Promise<{ path: string, contents: string }[]>} the script and its licenses
  */
 export async function bundleKeyCommands() {
-  const path = join(directory, 'key-commands.js')
+  const path = join(directory, 'key-commands.cjs')
   const { outputFiles, metafile } = await build({
     absWorkingDir: root,
     entryPoints: [join(directory, 'main.js')],
@@ -28,16 +28,13 @@ export async function bundleKeyCommands() {
     format: 'cjs',
     platform: 'node',
     target: 'node26',
-    // A script that is compiled with node:vm has no import().
-    supported: { 'dynamic-import': false },
     tsconfigRaw: {},
     minifyWhitespace: true,
     minifySyntax: true,
     lineLimit: 200,
     banner: {
-      js: `/*! Third-party licenses: key-commands.licenses.txt */\n(function (require, __dirname) {'use strict'\n${pathsOfSources};`,
+      js: `/*! Third-party licenses: key-commands.licenses.txt */\n'use strict'\n${pathsOfSources};`,
     },
-    footer: { js: '})' },
     legalComments: 'none',
     logLevel: 'warning',
     metafile: true,

@@ -1,4 +1,4 @@
-/** The bundle and the code cache with which an installed package runs `get`, `put` and the other key commands. */
+/** The bundle and the compile cache with which an installed package runs `get`, `put` and the other key commands. */
 import { execFile, spawnSync } from 'node:child_process'
 import * as fs from 'node:fs'
 import { join } from 'node:path'
@@ -9,7 +9,7 @@ import { temporaryFolder } from '../harness/temporary-folder.ts'
 
 const folder = temporaryFolder()
 const installed = join(folder.path, 'package')
-const bundle = join(installed, 'dist/app/cli/dist/key-commands.js')
+const bundle = join(installed, 'dist/app/cli/dist/key-commands.cjs')
 const found = { code: 0, stdout: 'hello\n', stderr: '' }
 let cluster: TestCluster
 
@@ -43,15 +43,9 @@ const baseKv = (line: string, env?: Record<string, string>) => runScript('bin/ba
 
 function newCache() {
   const env = { XDG_CACHE_HOME: fs.mkdtempSync(join(folder.path, 'cache-')) }
-  const file = join(env.XDG_CACHE_HOME, `base-kv/node-${process.versions.node}-${process.arch}`)
-  /** @returns whether the command replaced the cache */
-  async function getReplaces() {
-    const inode = () => fs.statSync(file, { throwIfNoEntry: false })?.ino
-    const before = inode()
-    expect(await baseKv('get greeting', env)).toEqual(found)
-    return inode() !== before
-  }
-  return { env, file, getReplaces }
+  const entries = () => fs.readdirSync(env.XDG_CACHE_HOME, { recursive: true, withFileTypes: true })
+  const files = () => entries().flatMap((entry) => (entry.isFile() ? join(entry.parentPath, entry.name) : []))
+  return { env, files }
 }
 
 test.each([
@@ -80,29 +74,22 @@ test.each(['get', 'import', 'node start --config'])('%s refuses an argument that
 })
 
 test('other commands do not run from the bundle, even if an argument is the name of one that does', async () => {
-  const { env, file } = newCache()
+  const { env, files } = newCache()
   expect(await baseKv('-o raw balancer state range-split', env)).toMatchObject({ code: 0 })
   expect(await baseKv('--service get members', env)).toMatchObject({ stderr: expect.not.stringContaining('bundle') })
-  expect(fs.existsSync(file)).toBe(false)
+  expect(files()).toEqual([])
 })
 
-test('the first command that reaches the cluster writes the cache, and later ones use it', async () => {
-  const { env, file, getReplaces } = newCache()
-  await baseKv('get --help', env)
-  await baseKv('get', env)
-  expect(await baseKv('get greeting', { ...env, NODE_DISABLE_COMPILE_CACHE: '1' })).toEqual(found)
-  expect(fs.existsSync(file)).toBe(false)
+test('the first command writes the cache, later ones use it, and a corrupt one is replaced', async () => {
+  const { env, files } = newCache()
+  const getReplaces = async () => {
+    const inodes = () => files().map((file) => fs.statSync(file).ino)
+    const before = inodes().join()
+    expect(await baseKv('get greeting', env)).toEqual(found)
+    return inodes().join() !== before
+  }
   expect([await getReplaces(), await getReplaces()]).toEqual([true, false])
-})
-
-test('a cache that is corrupt, truncated or writable by others is replaced', async () => {
-  const { file, getReplaces } = newCache()
-  await getReplaces()
-  fs.writeFileSync(file, fs.readFileSync(file).fill(0xff, 5_000, 50_000))
-  expect(await getReplaces()).toBe(true)
-  fs.truncateSync(file, 2)
-  expect(await getReplaces()).toBe(true)
-  fs.chmodSync(file, 0o666)
+  for (const file of files()) fs.writeFileSync(file, fs.readFileSync(file).fill(0xff, 5_000, 50_000))
   expect(await getReplaces()).toBe(true)
 })
 
@@ -121,7 +108,7 @@ test('a command works without a usable cache directory', async () => {
 })
 
 test('the bundle has no server code, and lists the licenses of its libraries', () => {
-  const licenses = fs.readFileSync(bundle.replace(/js$/, 'licenses.txt'), 'utf8')
+  const licenses = fs.readFileSync(bundle.replace(/cjs$/, 'licenses.txt'), 'utf8')
   expect(licenses).toMatch(/^@grpc\/grpc-js \d[^]*^commander \d/m)
   expect(licenses).not.toMatch(/^(?:fastify|classic-level|aedes|pino) \d/m)
 })

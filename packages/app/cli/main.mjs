@@ -8,7 +8,7 @@ const [command, action] = process.argv.slice(2)
 if ((command === 'node' || command === 'mqtt') && action === 'start') process.on('SIGHUP', () => {})
 
 if (existsSync(new URL('dist/base-kv.cjs', import.meta.url))) {
-  module.enableCompileCache?.(fileURLToPath(new URL('dist/.compiled', import.meta.url)))
+  module.enableCompileCache(fileURLToPath(new URL('dist/.compiled', import.meta.url)))
   module.createRequire(import.meta.url)('./dist/base-kv.cjs')
 } else {
   await import('./dist/main.js')
