@@ -1,13 +1,14 @@
 /** Reads the YAML files that grant access. Reading is strict, because an ignored key could widen a grant. */
 import { KvError, nearest } from '@base-kv/base'
-import { type Document, isPair, isScalar, LineCounter, parseDocument, type Scalar, visit } from 'yaml'
+import { type Document, isPair, isScalar, type Scalar, visit } from 'yaml'
+import { type ParsedYaml, parseYaml } from './parse-yaml.ts'
 
 /** A key whose entries are all commented out has no value, which the failsafe schema reads as an empty string. */
 export const isBlank = (value: unknown): boolean => value === undefined || value === null || value === ''
 
 /** Describes the unquoted values that YAML reads as one item, although they were probably meant as something else. */
 export function yamlWarnings(yaml: string, file: string): string[] {
-  return read(yaml).scalars.flatMap(({ type, key, source, line }) => {
+  return scalarsOf(parseYaml(yaml, 'failsafe')).flatMap(({ type, key, source, line }) => {
     // A password hash contains commas.
     if (type !== 'PLAIN' || key === 'password') return []
     const at = `${file}:${line}:`
@@ -28,22 +29,16 @@ interface WrittenScalar {
   readonly line: number
 }
 
-function read(given: string): { document: Document; scalars: WrittenScalar[]; lineAt(offset: number): number } {
-  // The parser does not end a line at a lone CR, so a comment would hide the keys after it.
-  const yaml = given.replace(/^\ufeff/, '').replaceAll(/\r\n?/g, '\n')
-  const lineCounter = new LineCounter()
-  const lineAt = (offset: number): number => lineCounter.linePos(offset).line
-  // With the failsafe schema every scalar is a string, so the name or prefix 007 stays "007".
-  const document = parseDocument(yaml, { schema: 'failsafe', prettyErrors: false, lineCounter })
+function scalarsOf({ document, text, positionAt }: ParsedYaml): WrittenScalar[] {
   const scalars: WrittenScalar[] = []
   visit(document, {
     Scalar(role, { type, range }, path) {
       const parent = path.at(-1)
       const key = role === 'value' && isPair(parent) && isScalar(parent.key) ? parent.key.value : undefined
-      if (range) scalars.push({ type, key, source: yaml.slice(range[0], range[1]), line: lineAt(range[0]) })
+      if (range) scalars.push({ type, key, source: text.slice(range[0], range[1]), line: positionAt(range[0]).line })
     },
   })
-  return { document, scalars, lineAt }
+  return scalars
 }
 
 export type StrictYaml = ReturnType<typeof strictYaml>
@@ -59,14 +54,17 @@ export function strictYaml(page: string) {
   /** @param yaml decoded as UTF-8, with U+FFFD for invalid bytes; those are harmless only in a comment */
   function parse(yaml: string, file: string): Document {
     if (yaml.includes('\0')) throw invalid(file, 'is not UTF-8 text', 'it may be UTF-16; save it as UTF-8')
-    const { document, scalars, lineAt } = read(yaml)
-    const [error] = document.errors
-    if (error) throw invalid(`${file}:${lineAt(error.pos[0])}:`, error.message)
-    const garbled = scalars.find(({ source }) => source.includes('\ufffd'))
+    const parsed = parseYaml(yaml, 'failsafe')
+    const [error] = parsed.document.errors
+    if (error) {
+      const { offset, problem, hint } = parsed.explain(error)
+      throw invalid(`${file}:${parsed.positionAt(offset).line}:`, problem, hint)
+    }
+    const garbled = scalarsOf(parsed).find(({ source }) => source.includes('\ufffd'))
     if (garbled) {
       throw invalid(`${file}:${garbled.line}:`, 'is not UTF-8 text', 'save the file as UTF-8, and retype any \ufffd')
     }
-    return document
+    return parsed.document
   }
 
   /**

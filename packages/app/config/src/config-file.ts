@@ -3,7 +3,8 @@
  * known and unique; check-value.ts validates the values.
  */
 import { readFileSync, statSync } from 'node:fs'
-import { type Document, isMap, isScalar, LineCounter, type Node, parseDocument } from 'yaml'
+import { type Document, isMap, isScalar, type Node } from 'yaml'
+import { parseYaml } from '@base-kv/access'
 import { KvError, nearest } from '@base-kv/base'
 import { expandYaml } from './expand-yaml.ts'
 import { balancersFromYaml } from './given-balancers.ts'
@@ -26,11 +27,9 @@ export function readConfigFile(
   return parseConfig(file, normalizeSpaces(readText(file, page)), specs, onWarning)
 }
 
-/** Accepts CR line endings, and the no-break spaces of text pasted from a web page. Values are not changed. */
+/** Accepts the no-break spaces of text pasted from a web page. Values are not changed. */
 const normalizeSpaces = (text: string): string =>
-  text
-    .replaceAll(/\r(?!\n)/g, '\n')
-    .replaceAll(/^[ \u00a0]*(?:(?:-|[\w.-]+:)[ \u00a0]+)?/gm, (prefix) => prefix.replaceAll('\u00a0', ' '))
+  text.replaceAll(/^[ \u00a0]*(?:(?:-|[\w.-]+:)[ \u00a0]+)?/gm, (prefix) => prefix.replaceAll('\u00a0', ' '))
 
 function readText(file: string, page: string): string {
   try {
@@ -58,22 +57,12 @@ function reason(thrown: unknown): string {
 }
 
 function parseConfig(file: string, text: string, specs: readonly SettingSpec[], onWarning: Warn): readonly Given[] {
-  const lines = new LineCounter()
-  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false })
-  const at = (offset: number): Origin => {
-    const { line, col } = lines.linePos(offset)
-    return { kind: 'file', file, line, column: col }
-  }
+  const { document, positionAt, explain } = parseYaml(text)
+  const at = (offset: number): Origin => ({ kind: 'file', file, ...positionAt(offset) })
   const [broken] = [...document.errors, ...document.warnings]
   if (broken) {
-    if (broken.code === 'DUPLICATE_KEY') {
-      const key = /^[\w.-]+/.exec(text.slice(broken.pos[0]))?.[0] ?? ''
-      throw configError(at(broken.pos[0]), `duplicate key "${key}"`, 'keep one of the two')
-    }
-    if (broken.code === 'MULTIPLE_DOCS') {
-      throw configError(at(broken.pos[0]), 'a second document begins here', 'use a single YAML document, without ---')
-    }
-    throw configError(at(broken.pos[0]), `this is not valid YAML: ${broken.message}`, 'fix the syntax at this position')
+    const { offset, problem, hint } = explain(broken)
+    throw configError(at(offset), problem, hint)
   }
   expandYaml(document, at)
   return new Walk(specs, document, at, onWarning).run()
