@@ -54,8 +54,6 @@ const { INBOX_DONE, CONFLICT } = v1.InboxResult
 export class AedesPersistence {
   readonly state: BrokerState
   readonly tenant: string
-  /** @deprecated It stays empty. */
-  readonly relied = new Map<string, number>()
   /** For `shareSubscriptions`: subscriptions that are authorized and not yet stored. */
   readonly granted = new WeakSet<Subscription>()
   /** What the hook has granted for each subscription that is not yet stored. An application may pass one object for several clients. */

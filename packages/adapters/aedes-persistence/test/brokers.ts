@@ -11,9 +11,8 @@ export { publish, subscribe } from '../../../mqtt/mqtt-engine/test/test-client.t
 
 export type Broker = Awaited<ReturnType<Awaited<ReturnType<typeof startServices>>['broker']>>
 
-/** @param level the feature level of the stores */
-export async function startServices(level?: number) {
-  const stores = await startMqttStores(level)
+export async function startServices() {
+  const stores = await startMqttStores()
 
   async function broker(options: Partial<PersistenceOptions> = {}, aedesOptions: AedesOptions = {}) {
     const { state, mq, faults, calls } = stores.access()
@@ -34,8 +33,8 @@ export async function startServices(level?: number) {
 }
 
 /** For the shared suites. */
-export const startHost: StartServices = async (level) => {
-  const stores = await startServices(level)
+export const startHost: StartServices = async () => {
+  const stores = await startServices()
   async function broker({ expirySeconds, heartbeatMs, drainTimeoutMs, ...queue }: BrokerOptions = {}) {
     const hooks = defaultHooks()
     const one = await stores.broker(

@@ -1,7 +1,7 @@
 /** The shared suite, and the cases that concern only aedes. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, jest } from '@jest/globals'
-import { limits, withResolvers } from '@base-kv/base'
+import { limits } from '@base-kv/base'
 import { test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit'
 import type { PublishPacket } from 'aedes'
@@ -44,7 +44,7 @@ test('client.publish calls back when the socket has drained', async () => {
 
 test('broker.publish refuses messages while too many wait for the cluster', async () => {
   const one = await (await startServices()).broker()
-  const outage = withResolvers()
+  const outage = Promise.withResolvers<void>()
   one.faults.aroundRoutes = (_call, run) => outage.promise.then(run)
   const payload = Buffer.alloc(MIB)
   const results = Array.from({ length: limits.pendingBytesMax / MIB + 1 }, () => emit(one, payload, 1))

@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { describe, expect } from '@jest/globals'
-import { KvError, withResolvers } from '@base-kv/base'
+import { KvError } from '@base-kv/base'
 import { sleep, test } from '@base-kv/sim/stores'
 import type { Client } from 'aedes'
 import { DRAIN_MS } from '@base-kv/mqtt-engine'
@@ -47,7 +47,7 @@ describe.each([true, false])('a member (clean: %s)', (clean) => {
 test('a clean client that disconnects before it has joined does not become a member', async () => {
   const stores = await startServices()
   const one = await stores.broker()
-  const authorizing = withResolvers<() => void>()
+  const authorizing = Promise.withResolvers<() => void>()
   one.aedes.authorizeSubscribe = (_client, subscription, done) => authorizing.resolve(() => done(null, subscription))
   const gone = await one.connect('gone', { clean: true })
   gone.send(subscribe(GROUP, 1))
@@ -63,7 +63,7 @@ test('a clean client that disconnects before it has joined does not become a mem
 test('a background call that destroy interrupts is not reported as an error', async () => {
   const one = await (await startServices()).broker()
   await member(one, 'worker', false)
-  const interrupted = withResolvers<Uint8Array>()
+  const interrupted = Promise.withResolvers<Uint8Array>()
   one.faults.aroundRoutes = (call, run) => (call.write ? run() : interrupted.promise)
   one.aedes.publish({ topic: 'a/b', payload: Buffer.from('job'), qos: 0 } as never, () => {})
   await sleep(10)
@@ -84,7 +84,7 @@ test('destroy ends during an outage, even if the broker was not closed first', a
 })
 
 test('a member does not join again before the removal of its listener has finished', async () => {
-  const removed = withResolvers()
+  const removed = Promise.withResolvers<void>()
   const client = {
     id: 'worker',
     subscriptions: { topic: {} },

@@ -164,7 +164,7 @@ test.each([
     const one = await ruledBroker(cluster, when === 'before' ? NO_RAW : OPEN, { queueMax: 20 })
     await subscribeAndLeave(one, filter)
     await send(one, ['alarm'])
-    // Release 0.4.0 resumes a session without rewriting its subscriptions, even for another user.
+    // Release 0.4.0 resumed a session without rewriting its subscriptions, even for another user.
     const { session } = await one.state.inboxes.attach({ tenant, client: 'c', broker: one.id })
     await one.state.inboxes.detach({ tenant, client: 'c', version: session?.version ?? null })
     if (when === 'after') one.setRules(NO_RAW)
@@ -222,8 +222,7 @@ test.each(['has slow routes', 'cannot write routes', 'stores no principal'])(
     await subscribeAndLeave(one)
     await send(one, ['raw'])
     two.faults.aroundRoutes = what === 'cannot write routes' ? unavailable : (_call, run) => sleep(300).then(run)
-    if (what !== 'stores no principal') await (await two.connect('c', { username: 'other' })).disconnect()
-    else await two.state.inboxes.attach({ tenant, client: 'c', broker: two.id })
+    await (await two.connect('c', { username: 'other' })).disconnect()
     await send(one, ['raw'])
     expect(await backlogAt(one, { username: 'other' })).toEqual(['raw'])
   },

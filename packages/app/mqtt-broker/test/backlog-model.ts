@@ -21,11 +21,9 @@ export interface Arrival extends Omit<Message, 'expiresMs'> {
 interface Waiting extends Message {
   /** The lowest QoS that the subscription has had since the message was published. */
   qosMin: number
-  /** The queue may have been full, so the message has no guarantees. */
-  readonly mayOverflow: boolean
-  /** The rules of the client's login kept it out of the queue. */
-  readonly isWithheld: boolean
-  /** It was withheld, or denied while the client was connected, so the broker may have discarded it. */
+  /** It was denied when it was queued, so it has no guarantees. */
+  readonly isUnassured: boolean
+  /** The rules of the client's login kept it out of the queue, or it was denied while the client was connected, so the broker may have discarded it. */
   wasDenied: boolean
 }
 
@@ -33,11 +31,6 @@ interface Waiting extends Message {
 export class SubscriberModel {
   /** By payload, in the order sent. */
   readonly inFlight = new Map<string, Arrival>()
-  /** Infinite from feature level 5 on. Below it, only the queue of an offline client is ever full. */
-  readonly #queueMax: number
-  /** The messages that have expired unsent. In a queue that has exceeded `queueMax`, they keep their places until a sweep. */
-  #expired = 0
-  #hasExceeded = false
   #waiting: Waiting[] = []
   /** The messages that were in flight when a connection ended. */
   readonly #toResend = new Map<string, Arrival & { wasDenied: boolean }>()
@@ -48,10 +41,6 @@ export class SubscriberModel {
   #denied: readonly string[] = []
   /** The denials at the last CONNECT or SUBSCRIBE. */
   #deniedAtLogin: readonly string[] = []
-
-  constructor(queueMax: number) {
-    this.#queueMax = queueMax
-  }
 
   /** Whether a message on this topic may rightly be waiting for the client. */
   mayHold(topic: string): boolean {
@@ -92,14 +81,8 @@ export class SubscriberModel {
     const isWithheld = isDenied && String(this.#denied) === String(this.#deniedAtLogin)
     const wasDenied = isWithheld || (isDenied && this.#window > 0)
     if (this.#qos === null || (qos === 0 && (this.#window === 0 || wasDenied))) return
-    // Neither a withheld nor an expired message may take the place of this one.
-    const queued = this.#waiting.filter((one) => one.qos > 0 && !one.isWithheld && one.expiresMs > Date.now())
-    const count = queued.length + this.inFlight.size + this.#toResend.size
-    const expired = this.#expired + this.#waiting.filter((one) => one.expiresMs <= Date.now()).length
-    this.#hasExceeded ||= this.#window > 0 && count + expired >= this.#queueMax
-    const isFull = this.#window === 0 && count + (this.#hasExceeded ? expired : 0) >= this.#queueMax
-    const mayOverflow = qos > 0 && this.#session === 'persistent' && (isFull || wasDenied)
-    this.#waiting.push({ ...message, qos, qosMin: qos, mayOverflow, isWithheld, wasDenied })
+    const isUnassured = qos > 0 && this.#session === 'persistent' && wasDenied
+    this.#waiting.push({ ...message, qos, qosMin: qos, isUnassured, wasDenied })
   }
 
   /** Checks what holds for every PUBLISH. @returns whether it is the first for its message */
@@ -120,7 +103,7 @@ export class SubscriberModel {
     assert.ok(one, `${payload} was not due`)
     this.#waiting.splice(at, 1)
     assert.ok(one.expiresMs > Date.now(), `${payload} was first sent after it had expired`)
-    if (one.mayOverflow) return
+    if (one.isUnassured) return
     assert.ok(one.qosMin <= qos && qos <= Math.min(one.qos, this.#qos ?? 0), `${payload} was sent at QoS ${qos}`)
     assert.ok(!dup, `${payload} counted as sent before it was`)
     const passed = this.#waiting.slice(0, at).find((other) => other.qos === one.qos && isOwed(other))
@@ -134,7 +117,6 @@ export class SubscriberModel {
     if (this.inFlight.size >= this.#window) return
     const lost = this.#waiting.find(isOwed) ?? [...this.#toResend.values()].find(({ wasDenied }) => !wasDenied)
     assert.ok(!lost, `${lost?.payload} was lost`)
-    this.#expired += this.#waiting.filter((one) => one.expiresMs <= Date.now()).length
     this.#waiting = []
     this.#toResend.clear()
   }
@@ -145,12 +127,10 @@ export class SubscriberModel {
 
   #end(): void {
     this.#session = this.#qos = null
-    this.#expired = 0
-    this.#hasExceeded = false
     this.#waiting = []
     this.#toResend.clear()
   }
 }
 
-const isOwed = ({ mayOverflow, wasDenied, expiresMs }: Waiting): boolean =>
-  !mayOverflow && !wasDenied && expiresMs > Date.now()
+const isOwed = ({ isUnassured, wasDenied, expiresMs }: Waiting): boolean =>
+  !isUnassured && !wasDenied && expiresMs > Date.now()

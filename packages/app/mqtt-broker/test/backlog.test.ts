@@ -63,8 +63,8 @@ class History {
   #client: TestClient | null = null
   #isClean = true
 
-  constructor(level: number, mix: Mix, actors: Actors) {
-    this.#model = new SubscriberModel(level < 5 ? QUEUE_MAX : Infinity)
+  constructor(mix: Mix, actors: Actors) {
+    this.#model = new SubscriberModel()
     this.#mix = mix
     this.#actors = actors
   }
@@ -191,17 +191,15 @@ class History {
   }
 }
 
-test.each<[string, number, Mix]>([
-  ['expiry', 5, { qos: [1, 1, 2], expires: true }],
-  ['QoS 0', 5, { qos: [0, 2] }],
-  ['changing rules', 5, { qos: [2], changesRules: true }],
-  ['everything', 5, { qos: [0, 1, 1, 2], expires: true, changesRules: true }],
-  ['everything', 4, { qos: [0, 1, 1, 2], expires: true, changesRules: true }],
-  ['everything but expiry', 1, { qos: [0, 1, 1, 2], changesRules: true }],
-  ['a group', 4, { qos: [1, 2], isShared: true }],
-  ['a group and changing rules', 5, { qos: [1, 2], isShared: true, changesRules: true }],
-])('a slow subscriber receives what the model says, with %s at level %i', async (_name, level, mix) => {
-  const cluster = await startCluster(level)
+test.each<[string, Mix]>([
+  ['expiry', { qos: [1, 1, 2], expires: true }],
+  ['QoS 0', { qos: [0, 2] }],
+  ['changing rules', { qos: [2], changesRules: true }],
+  ['everything', { qos: [0, 1, 1, 2], expires: true, changesRules: true }],
+  ['a group', { qos: [1, 2], isShared: true }],
+  ['a group and changing rules', { qos: [1, 2], isShared: true, changesRules: true }],
+])('a slow subscriber receives what the model says, with %s', async (_name, mix) => {
+  const cluster = await startCluster()
   const start = (): Promise<RuledBroker> => ruledBroker(cluster, RULES, { queueMax: QUEUE_MAX, inFlightMax: WINDOW })
   const brokers = [await start(), await start()] as const
   await sleep(SCAN_MS)
@@ -210,7 +208,7 @@ test.each<[string, number, Mix]>([
     await brokers[1].connect('prompt', lasting(60)),
   ]
   if (mix.isShared) await prompt.subscribe('$share/g/a/+', 2)
-  const history = new History(level, mix, { brokers, source, prompt })
+  const history = new History(mix, { brokers, source, prompt })
   try {
     for (let step = 0; step < STEPS; step++) await history.step()
   } catch (cause) {

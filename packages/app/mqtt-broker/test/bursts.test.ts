@@ -5,7 +5,7 @@ import { handOverJobs } from '@base-kv/mqtt-engine'
 import { sleep, test } from '@base-kv/sim/stores'
 import { createMetrics } from '../src/metrics.ts'
 import { countInOrder, sendBurst } from './bursts.ts'
-import { lasting, startCluster, tenant } from './failing-brokers.ts'
+import { startCluster, tenant } from './failing-brokers.ts'
 import { publish } from './servers.ts'
 
 test('a stalled subscriber delays neither its publisher, another subscriber nor a will', async () => {
@@ -84,8 +84,8 @@ test.each([
   expect([received.length, new Set(received).size]).toEqual([400, 400])
 })
 
-test.each([4, 5])('workers that restart one after another lose no job, at level %i', async (level) => {
-  const [one] = await (await startCluster(level)).brokers({ queueMax: 30 })
+test('workers that restart one after another lose no job', async () => {
+  const [one] = await (await startCluster()).brokers({ queueMax: 30 })
   const first = await (await one.connect('first', {}, ['publish'])).subscribe('$share/g/a/b', 1)
   await sendBurst(one, { count: 1_500, bytes: 10, qos: 1 })
   const second = await (await one.connect('second', {}, ['publish'])).subscribe('$share/g/a/b', 1)
@@ -133,36 +133,21 @@ test('an operator can pass the jobs of a session on', async () => {
   expect([await countInOrder(heir), (await cluster.session('gone'))?.qos12?.count]).toEqual([600, 0])
 })
 
-test('below level 5, only a connected session has a raised queueMax', async () => {
-  const cluster = await startCluster(4)
-  const [one, two] = await cluster.brokers()
-  const queueMax = async () => (await cluster.session('c'))?.queueMax
-  await one.connect('c', lasting(60))
-  expect(await queueMax()).toBe(QUEUE_MAX_RAISE + 1_000)
-  await (await two.connect('c', lasting(60))).disconnect()
-  await sleep(1_000)
-  expect(await cluster.session('c')).toMatchObject({ queueMax: 1_000, expirySeconds: 60, broker: two.id })
-  expect((await one.connect('c', lasting(60))).received[0]?.sessionPresent).toBe(true)
-  one.kill()
-  await sleep(20_000)
-  expect(await queueMax()).toBe(1_000)
-})
+test.each(['attached', 'detached'])(
+  'a scan lowers the raised queueMax of a stored session that is %s',
+  async (state) => {
+    const cluster = await startCluster()
+    const { inboxes } = cluster.access().state
+    await inboxes.attach({ tenant, client: 'c', broker: 'gone', queueMax: QUEUE_MAX_RAISE + 7 })
+    if (state === 'detached') await inboxes.detach({ tenant, client: 'c' })
+    await cluster.broker()
+    await sleep(3 * backlogLimits.absenceMs)
+    expect(await cluster.session('c')).toMatchObject({ queueMax: 7, detachedMs: expect.any(Number) })
+  },
+)
 
-test('a raised queueMax that a broker of an earlier release has left behind is restored', async () => {
-  const cluster = await startCluster(4)
-  const { inboxes } = cluster.access().state
-  await inboxes.attach({ tenant, client: 'c', broker: 'old', queueMax: QUEUE_MAX_RAISE + 7 })
-  await inboxes.detach({ tenant, client: 'c' })
-  await cluster.broker()
-  await sleep(2 * backlogLimits.absenceMs)
-  expect(await cluster.session('c')).toMatchObject({ queueMax: 7, detachedMs: expect.any(Number) })
-})
-
-test.each([
-  [4, 10_000_000],
-  [5, 1_500_000],
-])('at level %i, a scan leaves sessions with a queueMax of %i alone', async (level, queueMax) => {
-  const cluster = await startCluster(level)
+test('a scan does not take a high queueMax for a raised one', async () => {
+  const [cluster, queueMax] = [await startCluster(), 1.5 * QUEUE_MAX_RAISE]
   const one = await cluster.broker({ queueMax })
   await one.connect('clean', { clean: true })
   await (await one.connect('away')).disconnect()

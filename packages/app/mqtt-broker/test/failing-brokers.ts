@@ -21,8 +21,8 @@ export const unavailable = (): Promise<never> => Promise.reject(new Error('the r
 
 export const sleepUntil = (atMs: number): Promise<void> => sleep(Math.max(0, atMs - Date.now()))
 
-export async function startCluster(level?: number) {
-  const services = await startServices(level)
+export async function startCluster() {
+  const services = await startServices()
   for (const { time } of [services.inbox, services.dist, services.retain]) {
     Object.defineProperty(time, 'nowMs', { get: () => Date.now() })
   }

@@ -158,8 +158,8 @@ test('the limit of an MQTT 3 client does not multiply the writes for a backlog',
   expect(one.calls.filter(({ write }) => write).length).toBeLessThan(20)
 })
 
-test('at level 4, a message expires only until it is sent [MQTT-4.3.3-7]', async () => {
-  const one = await (await startCluster(4)).broker()
+test('a message expires only until it is sent [MQTT-4.3.3-7]', async () => {
+  const one = await (await startCluster()).broker()
   const connect = { protocolVersion: 5, properties: { sessionExpiryInterval: 60, receiveMaximum: 1 } }
   const before = await (await one.connect('c', connect, ['publish'])).subscribe('a/b', 2)
   const properties = { messageExpiryInterval: 2 }

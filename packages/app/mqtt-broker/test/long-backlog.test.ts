@@ -50,13 +50,8 @@ class Subscriber {
   }
 }
 
-test.each([
-  [5, [1]],
-  [5, [2]],
-  [5, [1, 2]],
-  [4, [1, 2]],
-])('a long backlog arrives whole and in order at level %i, with QoS %j', async (level, qosLevels) => {
-  const cluster = await startCluster(level)
+test.each([[[1]], [[2]], [[1, 2]]])('a long backlog arrives whole and in order, with QoS %j', async (qosLevels) => {
+  const cluster = await startCluster()
   const sources = await Promise.all([0, 1].map(async (at) => (await cluster.broker(OPTIONS)).connect(`source ${at}`)))
   const sent = sources.map((): string[] => [])
   let home = await cluster.broker(OPTIONS)
@@ -84,8 +79,7 @@ test.each([
     if (fault === 1) await home.server.close()
     if (fault === 2) home.kill()
     if (fault === 1 || fault === 2) home = await cluster.broker(OPTIONS)
-    // Below level 5, an absent client has no backlog.
-    if (level === 5 && fault === 1) await Promise.all(sources.map(burst))
+    if (fault === 1) await Promise.all(sources.map(burst))
     if (fault >= 1 && fault <= 3) await subscriber.connect(home)
   }
   await until('the queue is empty', async () => {

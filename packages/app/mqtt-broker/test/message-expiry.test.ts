@@ -14,21 +14,20 @@ async function send(broker: FailingBroker, ...packets: object[]): Promise<void> 
   await publisher.expect('puback', packets.length)
 }
 
-test.each([
-  ['a/b', 1],
-  ['a/b', 3],
-  ['$share/g/a/b', 3],
-])('[MQTT-3.3.2-5] [MQTT-3.3.2-6] messages queued for %s expire, or say what remains; level %i', async (to, level) => {
-  const [one, two] = await (await startCluster(level)).brokers()
-  await (await (await one.connect('new', lasting(300))).subscribe(to, 1)).disconnect()
-  await (await (await one.connect('old')).subscribe(to.replace('/g/', '/h/'), 1)).disconnect()
-  await send(one, expiring('short', 5), expiring('long', 60), publish('lasting'))
-  one.kill()
-  await sleep(10_000)
-  const clients = [await two.connect('new', lasting(300)), await two.connect('old')]
-  for (const client of clients) expect(await client.payloadsUpTo('lasting')).toEqual(['long', 'lasting'])
-  expect(intervalsOf(clients[0]!)).toEqual([50, undefined])
-})
+test.each(['a/b', '$share/g/a/b'])(
+  '[MQTT-3.3.2-5] [MQTT-3.3.2-6] messages queued for %s expire, or say what remains',
+  async (to) => {
+    const [one, two] = await (await startCluster()).brokers()
+    await (await (await one.connect('new', lasting(300))).subscribe(to, 1)).disconnect()
+    await (await (await one.connect('old')).subscribe(to.replace('/g/', '/h/'), 1)).disconnect()
+    await send(one, expiring('short', 5), expiring('long', 60), publish('lasting'))
+    one.kill()
+    await sleep(10_000)
+    const clients = [await two.connect('new', lasting(300)), await two.connect('old')]
+    for (const client of clients) expect(await client.payloadsUpTo('lasting')).toEqual(['long', 'lasting'])
+    expect(intervalsOf(clients[0]!)).toEqual([50, undefined])
+  },
+)
 
 test('[MQTT-3.3.2-5] [MQTT-3.3.2-6] a retained message expires, and does not uncover its predecessor', async () => {
   const [one, two] = await (await startCluster()).brokers()

@@ -223,8 +223,8 @@ class History {
   }
 }
 
-test.each([1, 3])('clients receive what the reference model says, at level %i', async (level) => {
-  const { broker, inbox, dist, retain } = await startServices(level)
+test('clients receive what the reference model says', async () => {
+  const { broker, inbox, dist, retain } = await startServices()
   // The stores' clocks would otherwise stand still.
   for (const { time } of [inbox, dist, retain]) Object.defineProperty(time, 'nowMs', { get: () => Date.now() })
   const history = new History([await broker(), await broker(), await broker()], broker)

@@ -27,7 +27,6 @@ const SETTLE_MS = 600
 const DAY_SECONDS = 86_400
 
 interface Setting {
-  readonly level: number
   /** One of this many calls to a store fails; 0: none. */
   readonly failures: number
 }
@@ -91,8 +90,7 @@ class History {
     sent: (message: Message, packet: Outgoing['packet']) => void,
   ): Outgoing {
     const topic = oneOf([...TOPICS, 'jobs'])
-    // Below level 4, a message expires in flight too.
-    const expires = version === 5 && this.setting.level >= 4 && oneIn(3)
+    const expires = version === 5 && oneIn(3)
     const fields = { topic, payload: `m${++this.#count}`, qos: topic === 'jobs' ? 1 : 1 + below(2) }
     const packet = { cmd: 'publish', ...fields, messageId, properties: { messageExpiryInterval: expires ? 1 : 0 } }
     const message = { ...fields, from, expires, sentMs: performance.now(), settledMs: Infinity, mayRepeat: false }
@@ -290,18 +288,17 @@ async function run(history: History): Promise<void> {
   assert.ok(devices.some(({ model }) => model.deliveries > 0))
 }
 
-test.each<Setting>([
-  { level: 4, failures: 0 },
-  { level: 4, failures: 40 },
-  { level: 1, failures: 0 },
-])('overlapping steps lose and repeat nothing, with %j', async (setting) => {
-  const cluster = await startCluster(setting.level)
-  const history = new History(setting, [await cluster.broker(), await cluster.broker()])
-  // A broker waits for another only after it has had its heartbeat.
-  await sleep(8_000)
-  await run(history).catch((cause: Error) => {
-    const end = history.steps.indexOf('FAILED')
-    const steps = history.steps.slice(0, end < 0 ? undefined : end)
-    throw new Error(`${cause.message}\n\nAfter these steps:\n${steps.join('\n')}`, { cause })
-  })
-})
+test.each<Setting>([{ failures: 0 }, { failures: 40 }])(
+  'overlapping steps lose and repeat nothing, with %j',
+  async (setting) => {
+    const cluster = await startCluster()
+    const history = new History(setting, [await cluster.broker(), await cluster.broker()])
+    // A broker waits for another only after it has had its heartbeat.
+    await sleep(8_000)
+    await run(history).catch((cause: Error) => {
+      const end = history.steps.indexOf('FAILED')
+      const steps = history.steps.slice(0, end < 0 ? undefined : end)
+      throw new Error(`${cause.message}\n\nAfter these steps:\n${steps.join('\n')}`, { cause })
+    })
+  },
+)

@@ -1,6 +1,5 @@
 /** The broker's MQTT server on simulated stores and sockets. */
 import { AssertionError } from '@base-kv/base'
-import { LATEST_LEVEL } from '@base-kv/landscape'
 import { IN_FLIGHT_DEFAULT, Reason, reasonError } from '@base-kv/mqtt-engine'
 import { currentSimulation } from '@base-kv/sim/stores'
 import { startMqttStores, tenant } from '../../../mqtt/mqtt-engine/test/stores.ts'
@@ -27,9 +26,8 @@ const defaults = {
   disconnectOnRefusal: false,
 }
 
-/** @param level the feature level of the stores */
-export async function startServices(level = LATEST_LEVEL) {
-  const stores = await startMqttStores(level)
+export async function startServices() {
+  const stores = await startMqttStores()
   let count = 0
 
   /** Everything is permitted until the test changes `permissions`, unless it gives its own. */
@@ -64,8 +62,8 @@ export async function startServices(level = LATEST_LEVEL) {
 }
 
 /** For the shared suites. */
-export const startHost: StartServices = async (level) => {
-  const stores = await startServices(level)
+export const startHost: StartServices = async () => {
+  const stores = await startServices()
   async function broker(options: BrokerOptions = {}) {
     const hooks = defaultHooks()
     const one = await stores.broker({

@@ -1,4 +1,4 @@
-/** Messages pass between the protocol versions, at every feature level. */
+/** Messages pass between the protocol versions. */
 import { expect } from '@jest/globals'
 import { test } from '@base-kv/sim/stores'
 import { publish, startServices } from './servers.ts'
@@ -6,8 +6,8 @@ import { publish, startServices } from './servers.ts'
 const properties = { contentType: 'text/plain', correlationData: Buffer.from('7'), userProperties: { a: ['1', '2'] } }
 const lasting = { protocolVersion: 5, properties: { sessionExpiryInterval: 60 } }
 
-test.each([1, 2, 3])('live, queued, shared and retained messages cross versions at level %i', async (level) => {
-  const [one, two] = await (await startServices(level)).twoBrokers()
+test('live, queued, shared and retained messages cross versions', async () => {
+  const [one, two] = await (await startServices()).twoBrokers()
   const live = await (await one.connect('live', { protocolVersion: 5 })).subscribe('a/+', 2)
   const old = await (await one.connect('old')).subscribe('a/+', 1)
   const worker = await (await one.connect('worker', lasting)).subscribe('$share/g/a/+', 1)

@@ -67,16 +67,6 @@ test('matches are spread again after a failover and a restart', async () => {
   await until('every node answers', async () => Math.min(...(await run(30)).shares) > 0.2)
 })
 
-test('followers forward matches to a leader of an earlier release, without waiting for it', async () => {
-  const { cluster, leader, run } = await start(3)
-  const receive = leader.store.handleFrame.bind(leader.store)
-  leader.store.handleFrame = (messages) => receive(messages.filter(({ type }) => type < 140))
-  await run(20)
-  const { shares, latenciesMs } = await run(150)
-  expect(shares[cluster.nodes.indexOf(leader)]).toBeGreaterThanOrEqual(1)
-  expect(Math.max(...latenciesMs)).toBeLessThan(100)
-})
-
 test('followers learn the filter shapes, which make a first match fast', async () => {
   const { cluster } = await start(3)
   await sleep(45_000)

@@ -1,4 +1,4 @@
-/** One write that records a subscriber's acknowledgements and hands out its next messages. Requires level 2. */
+/** One write that records a subscriber's acknowledgements and hands out its next messages. */
 import { usualIdOf } from '@base-kv/state-client'
 import { v1 } from '@base-kv/protocol'
 import { featureLevels, type RangeWriter } from '@base-kv/range'

@@ -1,5 +1,5 @@
 /** inbox.store: MQTT sessions with their subscriptions and queues. Every command except an insert concerns one client. */
-import { type Boundary, type Clock, contains, KvError, needsUpgrade, unknownKind } from '@base-kv/base'
+import { type Boundary, type Clock, contains, KvError, unknownKind } from '@base-kv/base'
 import {
   type Codec,
   type Decoder,
@@ -14,7 +14,6 @@ import {
 import { v1 } from '@base-kv/protocol'
 import {
   type Coprocessor,
-  featureLevels,
   type RangeReader,
   type RangeWriter,
   type ResetRange,
@@ -62,7 +61,7 @@ import {
 import { attach, detach, end, subscribe, unsubscribe } from './owner-commands.ts'
 import { deleteIncoming, putIncoming, putWill, takeWill } from './packet-commands.ts'
 import { receive } from './receive.ts'
-import { hasBacklogs, type InboxDefaults, inboxDefaults, latestMs, readSession } from './session.ts'
+import { type InboxDefaults, inboxDefaults, latestMs, readSession } from './session.ts'
 
 const { itemsMax, insertBytesMax } = stateLimits
 
@@ -86,12 +85,6 @@ const FREES_SPACE: ReadonlySet<number> = new Set([
   InboxCommand.clear,
   InboxCommand.expire,
   deliveryCalls.deliver.kind,
-])
-
-const BATCHED_DELIVERY: ReadonlySet<number> = new Set([
-  InboxCommand.insertOnce,
-  deliveryCalls.deliver.kind,
-  deliveryCalls.receive.kind,
 ])
 
 /** Limits a stored PUBREL and a publisher's name, because one command may write them many times. */
@@ -199,12 +192,10 @@ export class InboxCoprocessor implements Coprocessor {
     this.#reports = { dropped, droppedForActive, droppedOldest, backlogs: new RangeBacklogs(backlogs, clock) }
   }
 
-  /** @internal */
   reset(boundary: Boundary, { occasion }: ResetRange): void {
     this.#reports.backlogs.keepOnly(occasion === 'snapshot' ? null : boundary)
   }
 
-  /** @internal */
   close(): void {
     this.#reports.backlogs.keepOnly(null)
   }
@@ -217,9 +208,7 @@ export class InboxCoprocessor implements Coprocessor {
     return FREES_SPACE.has(kind)
   }
 
-  check(kind: number, body: Uint8Array, level = 1): KvError | null {
-    if (level < featureLevels.batchedDelivery && BATCHED_DELIVERY.has(kind))
-      return needsUpgrade('batched MQTT delivery')
+  check(kind: number, body: Uint8Array): KvError | null {
     if (kind === InboxCommand.insertOnce) {
       const request = readMessage(v1.InsertOnceRequest, body)
       return request instanceof KvError ? request : (checkIds(request) ?? this.#checkInsert(request.insert))
@@ -229,13 +218,13 @@ export class InboxCoprocessor implements Coprocessor {
     return found ? found.check(body, this.#limits) : unknownKind('inbox.store', 'command', kind)
   }
 
-  complete(kind: number, body: Uint8Array, level = 1): Uint8Array {
-    if (kind === InboxCommand.insert) return this.#completeInsert(body, level)
+  complete(kind: number, body: Uint8Array): Uint8Array {
+    if (kind === InboxCommand.insert) return this.#completeInsert(body)
     if (kind === InboxCommand.insertOnce) {
       const request = v1.InsertOnceRequest.decode(body)
       return v1.InsertOnceRequest.encode({
         ids: request.ids,
-        insert: this.#completeInsert(request.insert, level),
+        insert: this.#completeInsert(request.insert),
       }).finish()
     }
     const codec = timed.get(kind)
@@ -311,9 +300,9 @@ export class InboxCoprocessor implements Coprocessor {
     return checkInsert(request) ?? checkCopies(this.#insert)
   }
 
-  #completeInsert(body: Uint8Array, level: number): Uint8Array {
+  #completeInsert(body: Uint8Array): Uint8Array {
     const { callerMs } = this.#insert
-    const always = v1.RawInsertRequest.encode(this.#admission(level)).finish()
+    const always = v1.RawInsertRequest.encode(this.#admission()).finish()
     return withDefaults(toLeaderClock(body, callerBehindMs(callerMs, this.#clock)), {
       defaults: this.#defaults,
       always,
@@ -324,9 +313,8 @@ export class InboxCoprocessor implements Coprocessor {
    * The times and allowances from which every replica decides whether a queue has room. At a `nowMs` of 1, no client is long
    * absent. Nothing has expired at that time either, which the caller's preceding insert has checked.
    */
-  #admission(level: number): v1.RawInsertRequest.$Properties {
+  #admission(): v1.RawInsertRequest.$Properties {
     const clocks = twoClocks(this.#insert.callerMs, this.#clock)
-    if (!hasBacklogs({ level })) return clocks
     const { allowances } = this.#backlogs
     if (!this.#insert.ignoresAbsence || this.#limitsLongAbsent) return { ...clocks, ...allowances }
     const absentBacklogBytesMax = Math.min(allowances.absentBacklogBytesMax, this.#backlogs.longAbsentRoomBytes)

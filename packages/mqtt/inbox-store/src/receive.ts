@@ -1,4 +1,4 @@
-/** Gives each incoming QoS 2 message a token that stays the same when it is retransmitted. Requires level 2. */
+/** Gives each incoming QoS 2 message a token that stays the same when it is retransmitted. */
 import { v1 } from '@base-kv/protocol'
 import type { RangeWriter } from '@base-kv/range'
 import type { ClientKeys } from './inbox-keys.ts'

@@ -40,7 +40,7 @@ export interface Session {
   /** The incomplete page of the index in origins.ts. `originsFrom` is the first stored page. */
   readonly origins: number[]
   originsFrom: number
-  /** See `AttachRequest`. Never false, because a reply must not have the field below feature level 5. */
+  /** See `AttachRequest`. Never false, because the reply to an entry that was logged below feature level 5 lacks the field. */
   allowsBacklog: true | null
   /** The size of the QoS 1 and 2 messages, except those that were queued below feature level 5. */
   queuedBytes: number

@@ -1,11 +1,12 @@
-/** Queues beyond `queueMax`, and the cursor that marks messages as sent. Both need feature level 5. */
+/** Queues beyond `queueMax`, and the cursor that marks messages as sent. */
 import { describe, expect } from '@jest/globals'
-import { backlogLimits, Inboxes } from '@base-kv/state-client'
+import { backlogLimits, inboxCalls, InboxCommand, Inboxes } from '@base-kv/state-client'
 import { v1 } from '@base-kv/protocol'
 import type { RangeWriter } from '@base-kv/range'
 import { test } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit'
+import { until, VirtualTime } from '@base-kv/test-kit'
 import { defaultTopicLimits, entityKey, nameText } from '@base-kv/topics'
+import { Pairs } from '../../service-common/test/fuzz-service.ts'
 import { startService } from '../../service-common/test/service-cluster.ts'
 import { ClientKeys } from '../src/inbox-keys.ts'
 import { Backlogs, InboxCoprocessor, inboxDefaults } from '../src/index.ts'
@@ -16,14 +17,14 @@ const { INBOX_DONE, LIMIT_REACHED } = v1.InboxResult
 const tenant = 't'
 const c = { tenant, client: 'c' }
 
-async function start(level = 5, queueMax = 2) {
+async function start(queueMax = 2) {
   const space = { totalBytes: 1_000_000, freeBytes: 1_000_000, lowBelowBytes: 40_000, low: false }
   const backlogs = new Backlogs(() => space)
   const options = { topics: defaultTopicLimits, ...inboxDefaults, queueMax }
   const service = await startService('inbox.store', ({ clock }) => new InboxCoprocessor(options, { clock, backlogs }))
   const { node } = service
-  await node.run(() => node.store.enableLevel(level))
-  await until(`level ${level}`, () => [...node.store.ranges].every((range) => range.level === level))
+  await node.run(() => node.store.enableLevel(5))
+  await until('level 5', () => [...node.store.ranges].every((range) => range.level === 5))
   const inboxes = new Inboxes(service.caller)
   let brokerCounter = 0
 
@@ -46,10 +47,26 @@ async function start(level = 5, queueMax = 2) {
   return { service, inboxes, space, backlogs, attach, add, fill }
 }
 
-test('only a session that asks for it has a backlog, and only at level 5', async () => {
-  const [old, current] = [await start(4), await start()]
-  expect((await old.attach('c')).session).not.toHaveProperty('allowsBacklog', true)
-  expect([await old.add('c'), await old.fill('c')]).toEqual([{ result: INBOX_DONE, accepted: null }, [2]])
+test.each([
+  [4, LIMIT_REACHED],
+  [5, INBOX_DONE],
+])('at level %i, a logged insert beyond queueMax has the result %i', (level, result) => {
+  const options = { topics: defaultTopicLimits, ...inboxDefaults, queueMax: 1 }
+  const service = new InboxCoprocessor(options, { clock: new VirtualTime(), backlogs: new Backlogs() })
+  const state = Object.assign(new Pairs(), { level })
+  const apply = (kind: number, body: Uint8Array): Uint8Array => {
+    expect(service.check(kind, body)).toBeNull()
+    return service.mutate(kind, service.complete(kind, body), state) as Uint8Array
+  }
+  apply(inboxCalls.attach.kind, v1.AttachRequest.encode({ ...c, allowsBacklog: true }).finish())
+  const messages = [v1.QueuedMessage.encode({ qos: 1, packet: Buffer.from('m') }).finish()]
+  const insert = v1.RawInsertRequest.encode({ tenant, messages, targets: [{ client: 'c', messages: [0] }] }).finish()
+  const results = [1, 2].flatMap(() => v1.RawInsertReply.decode(apply(InboxCommand.insert, insert)).results)
+  expect(results).toEqual([INBOX_DONE, result])
+})
+
+test('only a session that asks for it has a backlog', async () => {
+  const current = await start()
   await current.attach('plain', { allowsBacklog: false })
   await current.attach('c')
   expect(await current.fill('plain', 'c')).toEqual([2, 51])
@@ -169,7 +186,7 @@ test('an ordinary insert adds nothing to a backlog ten minutes after its client 
 describe('an insert that ignores absence', () => {
   /** The clients have queues of two messages, and left ten minutes ago. */
   async function startAbsent(clients: string[], { queueMax = inboxDefaults.queueMax, expirySeconds = 0 } = {}) {
-    const started = await start(5, queueMax)
+    const started = await start(queueMax)
     const { service, inboxes, attach } = started
     await Promise.all(clients.map((client) => attach(client, { queueMax: 2, expirySeconds })))
     await Promise.all(clients.map((client) => inboxes.detach({ tenant, client })))
@@ -260,7 +277,7 @@ test('the cursor marks messages for every caller, and passes none that has expir
   ])
   time.nowMs += 5_000
   expect((await inboxes.fetch(c)).messages?.map(({ messageId }) => messageId)).toEqual([2, 3])
-  // As brokers of earlier releases ask.
+  // As callers of the gRPC service ask.
   expect((await inboxes.acknowledge({ ...c, messageId: 2 })).result).toBe(INBOX_DONE)
   expect((await inboxes.deliver({ ...c, limit: 9 })).deliveries).toMatchObject([{ messageId: 3, dup: true }])
 })

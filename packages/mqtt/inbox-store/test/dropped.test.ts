@@ -4,8 +4,7 @@ import { Inboxes } from '@base-kv/state-client'
 import { converged, test } from '@base-kv/sim/stores'
 import { defaultTopicLimits } from '@base-kv/topics'
 import { startService } from '../../service-common/test/service-cluster.ts'
-// The released entry point, so that these tests also run it without `backlogs`.
-import { type DroppedMessages, InboxCoprocessor, inboxDefaults } from '../src/index.ts'
+import { Backlogs, type DroppedMessages, InboxCoprocessor, inboxDefaults } from '../src/index.ts'
 
 test('only the leader counts dropped messages', async () => {
   const options = { topics: defaultTopicLimits, ...inboxDefaults, queueMax: 1 }
@@ -15,7 +14,7 @@ test('only the leader counts dropped messages', async () => {
     ({ clock }, { name }) => {
       const dropped = { oldest: 0, newest: 0 }
       counts.set(name, dropped)
-      return new InboxCoprocessor(options, { clock, dropped })
+      return new InboxCoprocessor(options, { clock, dropped, backlogs: new Backlogs() })
     },
     3,
   )
@@ -35,7 +34,7 @@ test('only the leader names the clients whose oldest message is dropped', async 
   const options = { topics: defaultTopicLimits, ...inboxDefaults }
   const { cluster, caller } = await startService(
     'inbox.store',
-    ({ clock }) => new InboxCoprocessor(options, { clock, droppedOldest }),
+    ({ clock }) => new InboxCoprocessor(options, { clock, droppedOldest, backlogs: new Backlogs() }),
     3,
   )
   const inboxes = new Inboxes(caller)

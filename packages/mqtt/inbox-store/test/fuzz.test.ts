@@ -19,7 +19,6 @@ test('inbox.store survives corrupted commands and queries', async () => {
     (deps) =>
       new InboxCoprocessor({ topics: defaultTopicLimits, ...inboxDefaults }, { ...deps, backlogs: new Backlogs() }),
     {
-      level: 2,
       commands: [
         [
           inboxCalls.attach.kind,

@@ -2,7 +2,6 @@
  * Serializes the calls for each key, and runs only the newest of those that wait. Writes need that because a node failure can
  * reorder concurrent writes and leave the older value. Equal reads share a reply, which is no older than any of their requests.
  */
-import { withResolvers } from '@base-kv/base'
 
 interface Waiting<Result> {
   call: () => Promise<Result>
@@ -22,7 +21,7 @@ export class Coalescer<Result = void> {
       return waiting.result
     }
     if (waiting === null) {
-      const { promise, resolve } = withResolvers()
+      const { promise, resolve } = Promise.withResolvers<void>()
       const next: Waiting<Result> = { call, result: promise.then(() => this.#start(key, next.call)), start: resolve }
       this.#waiting.set(key, next)
       return next.result

@@ -17,20 +17,17 @@ export type SessionReader = (client: string) => Promise<v1.Session.$Properties |
 
 export const tenant = 't'
 
-/** One store for each MQTT service. @param level their feature level */
-export async function startMqttStores(level = LATEST_LEVEL) {
+/** One store for each MQTT service. */
+export async function startMqttStores() {
   const [{ service: inbox, inboxes }, dist, retain] = await Promise.all([
     startInboxes(),
     startService('dist.worker', (deps) => new DistCoprocessor({ topics, ...distDefaults }, deps)),
     startService('retain.store', (deps) => new RetainCoprocessor({ topics }, deps)),
   ])
-  const upgrade = async (to = 2) => {
-    for (const { node } of [inbox, retain]) {
-      await node.run(() => node.store.enableLevel(to))
-      await until(`level ${to}`, () => [...node.store.ranges].every((range) => range.level === to))
-    }
+  for (const { node } of [inbox, retain]) {
+    await node.run(() => node.store.enableLevel(LATEST_LEVEL))
+    await until('the latest level', () => [...node.store.ranges].every((range) => range.level === LATEST_LEVEL))
   }
-  if (level > 1) await upgrade(level)
   const bus = mqemitter()
 
   /** One broker's access to the cluster. */
@@ -78,7 +75,6 @@ export async function startMqttStores(level = LATEST_LEVEL) {
 
   return {
     access,
-    upgrade,
     inbox,
     dist,
     retain,

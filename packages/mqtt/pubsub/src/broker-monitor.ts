@@ -3,7 +3,7 @@
  * the heartbeats itself, and exchanges records with the others: those of overdue brokers at every check, and all of them
  * now and then. A broker is therefore down only if no node hears it, and a restarted node learns of dead brokers.
  */
-import { type Clock, KvError, type Log, type Timers, toKvError } from '@base-kv/base'
+import { type Clock, KvError, type Log, type Timers } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { type RpcChannel, type ServiceTable, throttledWarn } from '@base-kv/rpc'
 import { BROKERS_MAX, BrokerTable, type KnownBroker } from './broker-table.ts'
@@ -26,8 +26,6 @@ export class BrokerMonitor {
   readonly #deps: BrokerMonitorDeps
   readonly #table: BrokerTable
   readonly #warn: ReturnType<typeof throttledWarn>
-  /** Hosts of an earlier release, which are asked only once. */
-  #unsupported = new Set<string>()
   #checks = 0
   /** Null while no broker is listed, so that a cluster without brokers does no work. */
   #cancelCheck: (() => void) | null = null
@@ -92,18 +90,10 @@ export class BrokerMonitor {
   async #exchange(records: v1.BrokerRecord.$Properties[]): Promise<void> {
     if (records.length === 0) return
     const request = v1.BrokerRecords.encode({ records }).finish()
-    const peers = this.#deps.peers()
-    this.#unsupported = new Set([...this.#unsupported].filter((host) => peers.has(host)))
-    await Promise.all(
-      [...peers].map(async ([host, channel]) => {
-        if (this.#unsupported.has(host)) return
-        try {
-          const reply = await channel.unary(EXCHANGE_PATH, request, { deadlineMs: EXCHANGE_WITHIN_MS })
-          this.#table.merge(v1.BrokerRecords.decode(reply).records)
-        } catch (thrown) {
-          // With access control, an earlier release denies a method that it does not know.
-          if (['Unimplemented', 'PermissionDenied'].includes(toKvError(thrown).code)) this.#unsupported.add(host)
-        }
+    await Promise.allSettled(
+      Array.from(this.#deps.peers().values(), async (channel) => {
+        const reply = await channel.unary(EXCHANGE_PATH, request, { deadlineMs: EXCHANGE_WITHIN_MS })
+        this.#table.merge(v1.BrokerRecords.decode(reply).records)
       }),
     )
   }

@@ -21,15 +21,9 @@ export class BrokerQuestions {
 
   /**
    * @returns null if the client is not connected there
-   * @throws KvError Unimplemented or DeadlineExceeded
+   * @throws KvError DeadlineExceeded
    */
   async ask(question: Question, timers: Timers): Promise<v1.ClientConnection.$Properties | null> {
-    const { id, answersQuestions } = this.heartbeat ?? {}
-    if (!answersQuestions) {
-      throw new KvError('Unimplemented', `MQTT broker ${id} does not report its connections`, {
-        hint: 'upgrade the broker',
-      })
-    }
     const number = ++this.#lastNumber
     let answer: Answer | undefined
     const answered = new Promise((resolve) => this.#open.set(number, (given) => resolve((answer = given))))
@@ -37,7 +31,9 @@ export class BrokerQuestions {
     await withTimeout(timers, ANSWER_WITHIN_MS, answered)
     this.#open.delete(number)
     if (answer) return answer.connection ?? null
-    throw new KvError('DeadlineExceeded', `MQTT broker ${id} did not answer`, { hint: 'see `base-kv mqtt list`' })
+    throw new KvError('DeadlineExceeded', `MQTT broker ${this.heartbeat?.id} did not answer`, {
+      hint: 'see `base-kv mqtt list`',
+    })
   }
 
   receive(answer: Answer): void {

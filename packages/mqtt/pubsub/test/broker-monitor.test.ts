@@ -14,7 +14,6 @@ class Cluster {
   readonly nodes = new Map<string, BrokerMonitor>()
   /** Nodes that cannot reach the others. */
   isolated: string[] = []
-  outdated: string[] = []
   reaches = ALL
   readonly calls: string[] = []
   heartbeat = { id: 'b1', startedMs: 100, sequence: 0, clients: 7 }
@@ -65,7 +64,6 @@ class Cluster {
       unary: (path, request) =>
         new Promise((resolve, reject) => {
           this.calls.push(to)
-          if (this.outdated.includes(to)) throw new KvError('Unimplemented', 'no such method')
           if (this.isolated.includes(from) || this.isolated.includes(to)) throw new KvError('Unreachable', 'isolated')
           this.node(to).service.unary![path]!(Buffer.from(request), {} as CallContext, (error, reply) =>
             error ? reject(error) : resolve(Buffer.from(reply!)),
@@ -164,15 +162,6 @@ test('a node that was paused does not take its own silence for a failure', () =>
   nowMs += 60_000
   timers.advance(2_000)
   expect(monitor.list()).toMatchObject([{ state: 'up' }])
-})
-
-test('a node of an earlier release is asked once by each node', async () => {
-  const c = new Cluster()
-  c.outdated = ['n3']
-  c.reaches = ['n1', 'n2']
-  await c.kill()
-  expect(c.states()).toEqual(['down', 'down', 'unlisted'])
-  expect(c.calls.filter((to) => to === 'n3')).toHaveLength(2)
 })
 
 test('a full table makes room from stopped and then dead brokers, never from running ones', async () => {

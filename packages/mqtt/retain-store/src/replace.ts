@@ -1,4 +1,4 @@
-/** The command that writes one retained message and reports the previous write to its broker. Requires level 3. */
+/** The command that writes one retained message and reports the previous write to its broker. */
 import { type Clock, contains, KvError, sharedTimes } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { RangeWriter } from '@base-kv/range'

@@ -1,8 +1,8 @@
 /** retain.store: the last message of each topic. A key is a tenant's topic; a filter finds its topics without reading others. */
-import { type Boundary, type Clock, contains, KvError, needsUpgrade, prefixEnd, unknownKind } from '@base-kv/base'
+import { type Boundary, type Clock, contains, KvError, prefixEnd, unknownKind } from '@base-kv/base'
 import { RetainCommand, RetainQuery, SWEEP } from '@base-kv/state-client'
 import { v1 } from '@base-kv/protocol'
-import { type Coprocessor, featureLevels, type RangeReader, type RangeWriter, unknownCommand } from '@base-kv/range'
+import { type Coprocessor, type RangeReader, type RangeWriter, unknownCommand } from '@base-kv/range'
 import {
   callerBehindMs,
   type EndStep,
@@ -74,11 +74,8 @@ export class RetainCoprocessor implements Coprocessor {
     return v1.RetainRequest.decode(body).messages.every(({ packet }) => !packet?.length)
   }
 
-  check(kind: number, body: Uint8Array, level = 1): KvError | null {
-    if (kind === RetainCommand.replace)
-      return level < featureLevels.orderedRetained
-        ? needsUpgrade('ordered retained messages')
-        : checkReplace(body, this.#limits)
+  check(kind: number, body: Uint8Array): KvError | null {
+    if (kind === RetainCommand.replace) return checkReplace(body, this.#limits)
     if (kind === RetainCommand.expire) {
       const request = readMessage(v1.ExpireRetainedRequest, body)
       return request instanceof KvError ? request : null

@@ -10,7 +10,6 @@ test('fuzzed retained-message requests are rejected or applied', async () => {
   const from = tenantKey(tenant)
   const messages = ['a/b', 'a/c', '$s/d'].map((topic) => ({ topic, packet: Buffer.from('packet'), expiresMs: 50 }))
   await fuzzService('retain.store', (deps) => new RetainCoprocessor({ topics: defaultTopicLimits }, deps), {
-    level: 3,
     commands: [
       [
         RetainCommand.replace,

@@ -1,7 +1,6 @@
 import { expect } from '@jest/globals'
 import { Retained } from '@base-kv/state-client'
 import { test } from '@base-kv/sim/stores'
-import { until } from '@base-kv/test-kit'
 import { defaultTopicLimits as topics } from '@base-kv/topics'
 import { startService } from '../../service-common/test/service-cluster.ts'
 import { sweepAll } from '../../service-common/test/sweep.ts'
@@ -9,11 +8,8 @@ import { RetainCoprocessor } from '../src/index.ts'
 
 const tenant = 't'
 
-async function start(level = 3) {
+async function start() {
   const service = await startService('retain.store', (deps) => new RetainCoprocessor({ topics }, deps))
-  const { store } = service.node
-  await service.node.run(() => store.enableLevel(level))
-  await until(`level ${level}`, () => [...store.ranges].every((range) => range.level === level))
   const retained = new Retained(service.caller)
   let number = 0
   const replace = (text: string, topic = 'a/b', writer = 'w') =>
@@ -46,9 +42,8 @@ test('the sweeper removes a tombstone after two minutes', async () => {
   expect(await service.keys()).toEqual([])
 })
 
-test('a bad topic, a long writer and a lower level are refused', async () => {
+test('a bad topic and a long writer are refused', async () => {
   const { replace } = await start()
   await expect(replace('x', 'a/#')).rejects.toMatchObject({ code: 'BadRequest' })
   await expect(replace('x', 'a', 'w'.repeat(65))).rejects.toMatchObject({ code: 'BadRequest' })
-  await expect((await start(2)).replace('x')).rejects.toMatchObject({ code: 'Unimplemented' })
 })

@@ -16,8 +16,6 @@ import {
 import { fuzz, VirtualTime } from '@base-kv/test-kit'
 
 interface Requests {
-  /** Feature level that `check` is given. */
-  readonly level?: number
   /** One sample per kind. Each must have an effect after those before it. */
   readonly commands: readonly (readonly [kind: number, body: Uint8Array])[]
   readonly queries: readonly (readonly [kind: number, body: Uint8Array])[]
@@ -26,19 +24,19 @@ interface Requests {
 export async function fuzzService(
   name: string,
   makeCoprocessor: (deps: { readonly clock: Clock }) => Coprocessor,
-  { commands, queries, level }: Requests,
+  { commands, queries }: Requests,
 ): Promise<void> {
   const service = makeCoprocessor({ clock: new VirtualTime() })
   const logged = (kind: number, body: Uint8Array): Uint8Array => service.complete?.(kind, body) ?? body
   const prepared = new Pairs()
   for (const [kind, body] of commands) {
-    const refusal = service.check(kind, body, level) ?? service.mutate(kind, logged(kind, body), prepared)
+    const refusal = service.check(kind, body) ?? service.mutate(kind, logged(kind, body), prepared)
     if (refusal instanceof KvError)
       throw new Error(`the corpus is wrong: ${kind} of ${name} is refused`, { cause: refusal })
   }
   for (const kind of new Set(commands.map(([one]) => one))) {
     const take = (body: Uint8Array): Uint8Array | KvError => {
-      const refusal = service.check(kind, body, level)
+      const refusal = service.check(kind, body)
       if (refusal) return refusal
       try {
         return service.mutate(kind, logged(kind, body), prepared.copy())
@@ -61,7 +59,7 @@ async function tried(name: string, corpus: readonly Uint8Array[], take: (body: U
 }
 
 /** All pairs of a range, in memory. */
-class Pairs implements RangeReader, RangeWriter {
+export class Pairs implements RangeReader, RangeWriter {
   readonly boundary = wholeKeySpace
   readonly #pairs: Map<string, Pair>
 

@@ -11,8 +11,8 @@ export const backlogLimits = {
 } as const
 
 /**
- * Below feature level 5, a broker adds this to the `queueMax` of a session while its client is connected. The settings of
- * brokers and nodes allow no higher `queueMax`, so any broker can tell the configured value from the sum.
+ * Below feature level 5, brokers of 0.7.0 and 0.8.0 added this to the `queueMax` of a connected session, and a stored session
+ * can still have the sum. The settings allow no higher `queueMax`, so the configured value can be told from it.
  */
 export const QUEUE_MAX_RAISE = 1_000_000
 

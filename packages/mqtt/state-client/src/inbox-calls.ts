@@ -52,7 +52,7 @@ export const inboxCalls = {
   getSession: query(5, v1.GetSessionRequest, v1.GetSessionReply),
 } as const
 
-/** Batched per-client commands. They require feature level 2 and have no gRPC method of their own. */
+/** Batched per-client commands. They have no gRPC method of their own. */
 export const deliveryCalls = {
   deliver: command(17, v1.DeliverRequest, v1.DeliverReply),
   receive: command(18, v1.ReceiveRequest, v1.ReceiveReply),

@@ -1,5 +1,5 @@
 /** Client for inbox.store: persistent sessions. See proto/basekv/v1/inbox.proto for requests and replies. */
-import { compareEnds, KvError, prefixEnd } from '@base-kv/base'
+import { compareEnds, prefixEnd } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { entityKey, nameText, stateLimits, tenantKey } from '@base-kv/topics'
 import { consistencyOf } from './consistency.ts'
@@ -51,22 +51,18 @@ export interface InsertRequest extends Omit<v1.InsertRequest.$Properties, 'targe
 /** What became of one target's messages. */
 export interface Inserted {
   readonly result: v1.InboxResult
-  /** Null below feature level 5. See `RawInsertReply`. */
-  readonly accepted: Readonly<Record<'incarnation' | 'sequence' | 'count', number>> | null
+  /** See `RawInsertReply`. */
+  readonly accepted: Readonly<Record<'incarnation' | 'sequence' | 'count', number>>
 }
 
 type EncodedInsert = Omit<v1.RawInsertRequest.$Properties, 'messages' | 'targets'> & { readonly messages: Uint8Array[] }
 
 /** Joins the results of two inserts for one target. If both have added messages, their positions need not be consecutive. */
-function continuing(first: NonNullable<Inserted['accepted']>, second: Inserted): Inserted {
+function continuing(first: Inserted['accepted'], second: Inserted): Inserted {
   if (first.count === 0) return second
-  const count = first.count + (second.accepted?.count ?? 0)
+  const count = first.count + second.accepted.count
   return { result: second.result, accepted: count === first.count ? first : { incarnation: 0, sequence: 0, count } }
 }
-
-/** Whether a command was refused by a range below its feature level, or by a node whose release predates it. */
-export const isUnsupported = (thrown: unknown): boolean =>
-  thrown instanceof KvError && (thrown.code === 'Unimplemented' || thrown.reason === 'unknownKind')
 
 interface PageCodecs<Request, Reply> {
   readonly codec: Encoder<Request>
@@ -96,9 +92,9 @@ export class Inboxes {
   readonly getIncoming = this.#method(inboxCalls.getIncoming)
   readonly getWill = this.#method(inboxCalls.getWill)
   readonly getSession = this.#method(inboxCalls.getSession)
-  /** Requires feature level 2. See `DeliverRequest` in raw.proto. */
+  /** See `DeliverRequest` in raw.proto. */
   readonly deliver = this.#method(deliveryCalls.deliver)
-  /** Requires feature level 2. See `ReceiveRequest` in raw.proto. */
+  /** See `ReceiveRequest` in raw.proto. */
   readonly receive = this.#method(deliveryCalls.receive)
 
   /** Executes a per-client operation. */
@@ -119,7 +115,7 @@ export class Inboxes {
     }
   }
 
-  /** Enqueues messages. Targets with an `id` are deduplicated by ranges at feature level 2. */
+  /** Enqueues messages. Targets with an `id` are deduplicated. */
   async insert(request: InsertRequest): Promise<v1.InsertReply.$Properties> {
     return { results: (await this.enqueue(request)).map(({ result }) => result) }
   }
@@ -131,7 +127,6 @@ export class Inboxes {
    * `ignoresAbsence`, the messages that queues refuse are therefore sent again, in an insert for which the leader logs a time
    * at which no client is long absent. Only that second refusal counts as a dropped message.
    * @param ignoresAbsence the backlogs of long absent clients grow too. All messages must have QoS 1 or 2.
-   * @internal
    */
   async enqueue({ targets, ...request }: InsertRequest, { ignoresAbsence = false } = {}): Promise<Inserted[]> {
     const messages = (request.messages ?? []).map((message) => v1.QueuedMessage.encode(message).finish())
@@ -164,7 +159,7 @@ export class Inboxes {
     )
     const refused = targets.flatMap((target, at) => {
       const { result, accepted } = results[at] as Inserted
-      if (result !== v1.InboxResult.LIMIT_REACHED || !accepted) return []
+      if (result !== v1.InboxResult.LIMIT_REACHED) return []
       return { at, accepted, rest: { ...target, messages: target.messages?.slice(accepted.count) ?? [] } }
     })
     if (refused.length === 0) return results
@@ -184,24 +179,17 @@ export class Inboxes {
     const { results, incarnations, sequences, counts } = v1.RawInsertReply.decode(
       await this.#insertPart(key, body, targets),
     )
-    return results.map((result, at) => {
-      const count = counts[at]
-      const accepted =
-        count === undefined ? null : { incarnation: incarnations[at] ?? 0, sequence: sequences[at] ?? 0, count }
-      return { result, accepted }
-    })
+    return results.map((result, at) => ({
+      result,
+      accepted: { incarnation: incarnations[at] ?? 0, sequence: sequences[at] ?? 0, count: counts[at] ?? 0 },
+    }))
   }
 
-  async #insertPart(key: Uint8Array, insert: Uint8Array, targets: readonly InsertTarget[]): Promise<Uint8Array> {
-    if (targets.some(({ id }) => id)) {
-      const body = v1.InsertOnceRequest.encode({ insert, ids: targets.map(({ id }) => id ?? {}) }).finish()
-      try {
-        return await this.#caller.call({ key, kind: InboxCommand.insertOnce, write: true, body })
-      } catch (thrown) {
-        if (!isUnsupported(thrown)) throw thrown
-      }
-    }
-    return this.#caller.call({ key, kind: InboxCommand.insert, write: true, body: insert })
+  #insertPart(key: Uint8Array, insert: Uint8Array, targets: readonly InsertTarget[]): Promise<Uint8Array> {
+    if (!targets.some(({ id }) => id))
+      return this.#caller.call({ key, kind: InboxCommand.insert, write: true, body: insert })
+    const body = v1.InsertOnceRequest.encode({ insert, ids: targets.map(({ id }) => id ?? {}) }).finish()
+    return this.#caller.call({ key, kind: InboxCommand.insertOnce, write: true, body })
   }
 
   /**

@@ -30,7 +30,7 @@ export class Retained {
     return { results }
   }
 
-  /** Requires feature level 3. See `ReplaceRetainedRequest` in retain.proto. */
+  /** See `ReplaceRetainedRequest` in retain.proto. */
   async replace(request: v1.ReplaceRetainedRequest.$Properties): Promise<v1.ReplaceRetainedReply> {
     const key = entityKey(request.tenant ?? '', pathOf(request.message?.topic ?? ''))
     const body = v1.ReplaceRetainedRequest.encode({

@@ -1,9 +1,9 @@
 /**
- * A persistent session's open exchanges whose messages are not in its queue: retained messages, and those that a
- * broker up to 0.6.0 has sent from its memory. Each step is stored before it is sent, so that any broker can complete the exchange [MQTT-4.4.0-1].
+ * A persistent session's open exchanges whose messages are not in its queue: retained messages, and in a record that
+ * a broker up to 0.6.0 wrote, live ones. Each step is stored before it is sent, so that any broker can complete the exchange [MQTT-4.4.0-1].
  *
  * They share one record, kept like an incoming packet under an identifier that no client can use. It takes no room in the
- * queue, needs no feature level, and earlier brokers ignore it. It also holds the cursor of the queue's sender.
+ * queue. It also holds the cursor of the queue's sender.
  */
 import { KvError } from '@base-kv/base'
 import type { Inboxes } from '@base-kv/state-client'
@@ -35,7 +35,7 @@ export interface Recorded {
   readonly unmarkedEnd: number
 }
 
-/** The entry that holds `unmarkedEnd` has QoS 1 and no command, so a broker of release 0.4.0 skips it. */
+/** The entry that holds `unmarkedEnd` is the last, and has no command. */
 type Entry = LinkPacket & { readonly unmarkedEnd?: number }
 
 /** @throws SessionLost */
@@ -132,7 +132,7 @@ export class ExchangeRecord {
   async #write(): Promise<void> {
     const record = { ...this.#owned, messageId: RECORD_ID }
     const entries: Entry[] = [...this.#open.values()]
-    if (this.#unmarkedEnd > 0) entries.push({ qos: 1, unmarkedEnd: this.#unmarkedEnd })
+    if (this.#unmarkedEnd > 0) entries.push({ unmarkedEnd: this.#unmarkedEnd })
     try {
       if (entries.length > 0) {
         const reply = await this.#deps.inboxes.putIncoming({ ...record, packet: toBytes(entries) })

@@ -146,13 +146,11 @@ export class PrefetchBuffer {
     this.reading = null
     if (link.client.closed) return
     // After a recovery from quorum loss, sequence numbers can be used again. The next connection starts from the stored ones.
-    if (end !== null && end < endBefore) throw new Error(`the queue of client ${link.client.id} has lost messages`)
-    this.end = Math.max(this.end, end ?? 0, (messages.at(-1)?.sequence ?? -1) + 1)
-    // A node before release 0.7.0 shows the end of the queue only by an empty page.
-    this.#mayHaveGrown ||= end === null && messages.length > 0
+    if (end < endBefore) throw new Error(`the queue of client ${link.client.id} has lost messages`)
+    this.end = Math.max(this.end, end)
     if (messages.length > 0) this.#messageBytes = messages.reduce((sum, one) => sum + one.bytes, 0) / messages.length
     // After `clear`, the page may no longer follow what is here.
-    if (this.#readEnd >= from && (messages.length > 0 || !isCut)) this.#addPage(messages, room, end ?? endBefore)
+    if (this.#readEnd >= from && (messages.length > 0 || !isCut)) this.#addPage(messages, room, end)
     this.#deps.pageRead()
   }
 

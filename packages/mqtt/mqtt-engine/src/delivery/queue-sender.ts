@@ -321,7 +321,7 @@ export class QueueSender {
     })
   }
 
-  #send({ sequence, messageId, origin, bytes, isResent: isMarked, stored }: Fetched): void {
+  #send({ sequence, messageId, bytes, isResent: isMarked, stored }: Fetched): void {
     const { broker, prepare, send } = this.#deps
     const isResent = isMarked || (this.#cursor.mayHaveBeenSent(sequence) && isRepeatable(stored))
     const isJob = isMembersTopic(stored.topic ?? '')
@@ -333,12 +333,12 @@ export class QueueSender {
     }
     // The client may hold the identifier of a message that it can no longer be sent.
     const mustRelease = !packet && isResent && stored.qos === 2
-    if (!mustRelease && !packet && isJob) return this.#passOn(stored, { sequence, messageId, origin })
-    if (!mustRelease && (!packet || packet.qos === 0)) return void this.#remove.push({ sequence, messageId, origin })
+    if (!mustRelease && !packet && isJob) return this.#passOn(stored, { sequence, messageId })
+    if (!mustRelease && (!packet || packet.qos === 0)) return void this.#remove.push({ sequence, messageId })
     const sent = packet ?? stored
     // The payload stays in memory only for a host that asks for it.
     const kept = broker.acknowledged ? sent : { cmd: sent.cmd ?? '', qos: sent.qos ?? 0 }
-    const one = { sequence, messageId, origin, bytes, isJob, packet: kept }
+    const one = { sequence, messageId, bytes, isJob, packet: kept }
     this.#inFlight.set(messageId, one)
     this.#inFlightBytes += bytes
     if (mustRelease) this.#release.set(messageId, one)

@@ -1,5 +1,5 @@
 /** The calls with which a broker reads a session's queue and stores its progress. */
-import { type Inboxes, isUnsupported, usualIdOf } from '@base-kv/state-client'
+import { type Inboxes, usualIdOf } from '@base-kv/state-client'
 import { v1 } from '@base-kv/protocol'
 import { bufferedBytes, LARGE_MESSAGE_BYTES } from '../packets/message-limits.ts'
 import { checkOwned, type OwnedSession } from '../sessions/owned-session.ts'
@@ -11,8 +11,6 @@ import type { Throttle } from '../throttle.ts'
 export interface QueueEntry {
   readonly sequence: number
   readonly messageId: number
-  /** Identifies the message without its packet identifier, which the store may not know. A PUBREL has none. */
-  readonly origin: { readonly broker: string; readonly brokerCounter: number } | null
 }
 
 export interface Fetched extends QueueEntry {
@@ -26,7 +24,6 @@ export interface Fetched extends QueueEntry {
 export const fetchedOf = (sequence: number, stored: LivePacket, messageId?: number | null): Fetched => ({
   sequence,
   messageId: messageId ?? usualIdOf(sequence),
-  origin: stored.brokerId ? { broker: stored.brokerId, brokerCounter: stored.brokerCounter ?? 0 } : null,
   bytes: bufferedBytes(stored),
   isResent: messageId != null,
   stored,
@@ -47,8 +44,6 @@ export interface Round {
 const afterOf = (from: number): number | null => (from > 0 ? from - 1 : null)
 
 const PUBREL = toBytes({ cmd: 'pubrel' })
-/** How long to stay at level 1 before trying level 2 again. Both store the same records. */
-const LEVEL_1_MS = 10_000
 
 /** One write marks QoS 2 messages of about this size together, and all of them then go to the socket. */
 const ROUND_BYTES = 256 * 1024
@@ -57,8 +52,8 @@ const GROWTH_MAX = 1.25
 
 export interface Page {
   readonly messages: Fetched[]
-  /** The sequence number of the next new message. Null if the node does not report it. */
-  readonly end: number | null
+  /** The sequence number of the next new message. */
+  readonly end: number
   /** The page has ended before a large message, and can be empty although the queue is not. */
   readonly isCut: boolean
 }
@@ -69,7 +64,6 @@ export class StoredQueue {
   readonly #owned: OwnedSession
   readonly #inboxes: Inboxes
   readonly #throttle: Throttle
-  #level1UntilMs = 0
 
   constructor(owned: OwnedSession, { inboxes, throttle }: { readonly inboxes: Inboxes; readonly throttle: Throttle }) {
     this.#owned = owned
@@ -82,7 +76,7 @@ export class StoredQueue {
     const { messages, queueEnd, nextMessageBytes } = this.#check(await this.fetch({ limit, after: afterOf(from) }))
     return {
       messages: (messages ?? []).map((one) => fetchedOf(one.sequence ?? 0, storedOf(one.packet), one.messageId)),
-      end: queueEnd ?? null,
+      end: queueEnd ?? 0,
       isCut: Boolean(nextMessageBytes),
     }
   }
@@ -103,14 +97,22 @@ export class StoredQueue {
   }
 
   /**
-   * A single write, or one for each message at level 1. Safe to repeat after a failure.
+   * A single write, which is safe to repeat after a failure.
    * @returns the marked messages, and the sequence number that follows them
    * @throws SessionLost
    */
   async advance({ remove, release, mark }: Round): Promise<{ readonly marked: Fetched[]; readonly next: number }> {
     const { known = [], limit = 0 } = mark ?? {}
-    const span = { from: known[0]?.sequence ?? 0, knownEnd: (known.at(-1)?.sequence ?? -1) + 1, limit }
-    const { deliveries, next } = await this.#throttle.run(() => this.#deliver({ remove, release }, span))
+    const request = {
+      ...this.#owned,
+      from: known[0]?.sequence ?? 0,
+      knownEnd: (known.at(-1)?.sequence ?? -1) + 1,
+      limit,
+      remove: remove.map((one) => one.sequence),
+      release: release.map((one) => one.sequence),
+      releasePacket: release.length > 0 ? PUBREL : null,
+    }
+    const { deliveries, next } = this.#check(await this.#throttle.run(() => this.#inboxes.deliver(request)))
     const packets = new Map(known.map(({ sequence, stored }) => [sequence, stored]))
     const marked = (deliveries ?? []).flatMap(({ sequence, messageId, packet, dup }) => {
       const stored = packets.get(sequence ?? 0) ?? (packet?.length ? storedOf(packet) : null)
@@ -123,43 +125,10 @@ export class StoredQueue {
    * Stores a message again, with another packet identifier or QoS.
    * @throws SessionLost
    */
-  async replace({ origin, messageId, stored }: Fetched): Promise<void> {
+  async replace({ messageId, stored }: Fetched): Promise<void> {
+    // The store does not know the new packet identifier, so it finds the message by its origin.
+    const origin = stored.brokerId ? { broker: stored.brokerId, brokerCounter: stored.brokerCounter ?? 0 } : null
     this.#check(await this.#inboxes.update({ ...this.#owned, ...origin, messageId, packet: toBytes(stored) }))
-  }
-
-  async #deliver(round: Round, span: Span): Promise<v1.DeliverReply.$Properties> {
-    if (performance.now() >= this.#level1UntilMs) {
-      const remove = round.remove.map((one) => one.sequence)
-      const release = round.release.map((one) => one.sequence)
-      try {
-        const request = { ...this.#owned, ...span, remove, release, releasePacket: release.length > 0 ? PUBREL : null }
-        return this.#check(await this.#inboxes.deliver(request))
-      } catch (thrown) {
-        if (!isUnsupported(thrown)) throw thrown
-        this.#level1UntilMs = performance.now() + LEVEL_1_MS
-      }
-    }
-    return this.#deliverAtLevel1(round, span)
-  }
-
-  async #deliverAtLevel1({ remove, release }: Round, span: Span): Promise<v1.DeliverReply.$Properties> {
-    const owned = this.#owned
-    const inboxes = this.#inboxes
-    const replies = await Promise.all([
-      ...remove.map(({ messageId, origin }) => inboxes.acknowledge({ ...owned, ...(origin ?? { messageId }) })),
-      ...release.map(({ messageId }) => inboxes.update({ ...owned, messageId, packet: PUBREL })),
-    ])
-    for (const reply of replies) this.#check(reply)
-    if (span.limit === 0) return {}
-    const identify = async (message: v1.QueuedMessage.$Properties): Promise<v1.Delivery.$Properties> => {
-      const { sequence = 0, packet = null, messageId, broker = '', brokerCounter = 0 } = message
-      if (messageId != null) return { sequence, packet, messageId, dup: true }
-      const request = { ...owned, broker, brokerCounter, messageId: usualIdOf(sequence ?? 0), ownId: true }
-      return { sequence, packet, messageId: this.#check(await inboxes.update(request)).message?.messageId ?? 0 }
-    }
-    const page = this.#check(await inboxes.fetch({ ...owned, limit: span.limit, after: afterOf(span.from) }))
-    const deliveries = await Promise.all((page.messages ?? []).map(identify))
-    return { deliveries, next: (deliveries.at(-1)?.sequence ?? span.knownEnd - 1) + 1 }
   }
 
   #check<Reply extends { readonly result?: v1.InboxResult | null }>(reply: Reply): Reply {
@@ -168,6 +137,3 @@ export class StoredQueue {
     return checkOwned(this.#owned, reply)
   }
 }
-
-/** See `DeliverRequest`. */
-type Span = Record<'from' | 'knownEnd' | 'limit', number>

@@ -31,7 +31,7 @@ export function memberOf(filter: string, { id }: Client): Membership | null {
 
 export const privateFilter = (member: Membership): string => membersTopic(member, member.filter)
 
-/** A member's route has these two options. The second is mostly absent, as earlier brokers expect. */
+/** A member's route has these two options. The second is mostly absent. */
 const optionsOf = ({ options }: Route): string[] =>
   Buffer.from(options ?? [])
     .toString()

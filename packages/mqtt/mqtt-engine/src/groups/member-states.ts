@@ -179,7 +179,7 @@ export class MemberStates {
   }
 
   async #read(route: Route): Promise<MemberState> {
-    const { tenant, state, detector } = this.#deps
+    const { tenant, state } = this.#deps
     const member = membershipOfRoute(route)
     const found = await state.inboxes.getSession({ tenant, client: member.client })
     const filter = privateFilter(member)
@@ -191,9 +191,8 @@ export class MemberStates {
     const { detachedMs, dropOldest, qos12 } = found.session
     const broker = found.session.broker ?? ''
     const capacity = queueMaxOf(found.session)
-    const isAttached = !detachedMs || detector.hidesConnections(broker)
     return {
-      presence: isAttached
+      presence: !detachedMs
         ? this.#presenceAt(broker)
         : isLongAbsent(found.session, Date.now())
           ? 'longAbsent'

@@ -1,4 +1,4 @@
-/** Packets, clients and subscriptions as the engine sees them. Released brokers store and exchange the same fields. */
+/** Packets, clients and subscriptions as the engine sees them. The stores and other brokers get the same fields. */
 import type { PublishId } from '@base-kv/state-client'
 
 export interface Packet {
@@ -31,22 +31,16 @@ export interface MessageProperties {
   readonly delaySeconds?: number | undefined
 }
 
-/** A message on the emitter or in a store. `properties` is the only extensible field that released brokers copy. */
+/** A message on the emitter or in a store. New fields belong in `properties`, which every broker copies. */
 export interface LivePacket extends Packet {
   properties?: MessageProperties & {
     readonly publishId?: PublishId | undefined
-    /** Set if the message was published with RETAIN: its version in retain.store, or 0 below feature level 3. */
+    /** Set if the message was published with RETAIN: its version in retain.store, or 0 if it was stored without one. */
     readonly retainedVersion?: number | undefined
     /** See queued-copies.ts. A subscriber that is in neither list reads its queue. */
     readonly queued?: readonly (string | number)[]
     /** Clients for which the message was not queued, because there was no room or the access rules deny it. */
     readonly overflowed?: readonly string[]
-    /** For brokers up to 0.6.0, if a queue was full: the `brokerCounter` values of the later batches that began before this message's was stored. */
-    readonly concurrent?: { readonly first: number; readonly last: number }
-    /** In a heartbeat: the broker detaches the sessions of its disconnected clients. */
-    readonly detaches?: boolean
-    /** In a heartbeat: the broker answers takeover notices, and reassigns the jobs of expired sessions. */
-    readonly handsOver?: boolean
     /** In a heartbeat: see `AccessRules.rulesDigest`. */
     readonly rulesDigest?: string
     /** In the announcement of a connection: when it was opened, as Unix time, and whether its session is clean. */
@@ -56,7 +50,7 @@ export interface LivePacket extends Packet {
     /** In a job: the members that could not be sent it although they subscribe. It does not return to them. */
     readonly refusedBy?: readonly string[]
   }
-  /** In a queue, at QoS 2: the subscriber was granted that QoS. Brokers up to 0.3.0 queue at the publisher's QoS. */
+  /** In a queue, at QoS 2: the subscriber was granted that QoS. Brokers up to 0.3.0 queued at the publisher's QoS. */
   isGranted?: boolean
 }
 

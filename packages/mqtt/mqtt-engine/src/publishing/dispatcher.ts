@@ -21,32 +21,26 @@ export interface Dispatched extends Enqueued {
 export class Dispatcher {
   readonly #broker: PublishingHost
   readonly #queues: Enqueuer
-  readonly #order: EmitOrder
-  #lastNumber = 0
+  readonly #order = new EmitOrder()
   #listsBytes = 0
 
   constructor(broker: PublishingHost, deps: EnqueuerDeps) {
     this.#broker = broker
     this.#queues = new Enqueuer(deps)
-    this.#order = new EmitOrder(broker)
   }
 
   /** Numbers and enqueues the messages, and sets `error` on those that fail. Emit the others as soon as it resolves. */
   store(batch: readonly Dispatched[]): Promise<void> {
-    for (const { packet } of batch) packet.brokerCounter = this.#lastNumber = this.#broker.nextNumber()
+    for (const { packet } of batch) packet.brokerCounter = this.#broker.nextNumber()
     return this.#order.after(this.#enqueue(batch))
   }
 
   async #enqueue(batch: readonly Dispatched[]): Promise<void> {
-    const first = this.#lastNumber + 1
     try {
       await this.#queues.enqueue(batch)
     } catch (thrown) {
       for (const one of batch) if (one.packet.qos) one.error = thrown as Error
     }
-    const concurrent = { first, last: this.#lastNumber }
-    for (const { packet, overflowed } of batch)
-      if (overflowed.length > 0) packet.properties = { ...packet.properties, concurrent }
   }
 
   emit({ packet, id, bytes, overflowed, queued, withheld = [] }: Dispatched, done: Done): void {

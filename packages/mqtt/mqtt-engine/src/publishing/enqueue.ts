@@ -2,7 +2,7 @@
  * Adds messages to the queues of their subscribers. A route can outlive its subscription if a broker crashes between the
  * two writes of an unsubscribe. The session then refuses that filter, and the client's other matching filters are tried.
  */
-import { allPages, type BrokerState, type PublishId } from '@base-kv/state-client'
+import { allPages, type BrokerState, type Inserted, type PublishId } from '@base-kv/state-client'
 import { v1 } from '@base-kv/protocol'
 import { stateLimits } from '@base-kv/topics'
 import type { Packet, Subscription } from '../packets/packet.ts'
@@ -59,11 +59,8 @@ export async function matchRoutes(
 /** Returns a `matchRoutes` for one batch, which looks each topic up once. */
 export function topicMatcher(state: BrokerState, tenant: string): (topic: string) => Promise<Route[]> {
   const topics = new Map<string, Promise<Route[]>>()
-  return (topic) => {
-    const routes = topics.get(topic) ?? matchRoutes(state, tenant, topic)
-    topics.set(topic, routes)
-    return routes
-  }
+  const match = (topic: string): Promise<Route[]> => matchRoutes(state, tenant, topic)
+  return (topic) => topics.getOrInsertComputed(topic, match)
 }
 
 const hasNoLocal = ({ options }: Route): boolean =>
@@ -108,8 +105,6 @@ export interface EnqueuerDeps {
 
 export class Enqueuer {
   readonly #deps: EnqueuerDeps
-  /** Below feature level 5, a reply does not say which messages of a target were refused, so each needs its own. */
-  #formsRuns = false
 
   constructor(deps: EnqueuerDeps) {
     this.#deps = deps
@@ -129,7 +124,7 @@ export class Enqueuer {
         let run = lastRuns.get(client)
         if (!run || !continues(run, item, routes)) {
           runs.push((run = { client, qos, routes, items: [], indexes: [] }))
-          if (this.#formsRuns) lastRuns.set(client, run)
+          lastRuns.set(client, run)
         }
         run.items.push(item)
         run.indexes.push((indexByQos[qos] ??= messages.push(queuedMessage(atQos(item.packet, qos))) - 1))
@@ -154,9 +149,8 @@ export class Enqueuer {
       })
       const results = await state.inboxes.enqueue({ tenant, messages, targets }, { ignoresAbsence: !limitsLongAbsent })
       runs = runs.filter(({ client, qos, routes, items }, at) => {
-        const { result, accepted } = results[at] ?? {}
-        const { incarnation = 0, sequence = 0, count = 0 } = accepted ?? {}
-        this.#formsRuns = Boolean(accepted)
+        const { result, accepted } = results[at] as Inserted
+        const { incarnation, sequence, count } = accepted
         for (const [offset, item] of items.entries()) {
           if (offset >= count && result === LIMIT_REACHED) item.overflowed.push(client)
           if (offset < count && incarnation) item.queued.push({ client, incarnation, sequence: sequence + offset, qos })

@@ -19,6 +19,8 @@ import { within } from '../within.ts'
  * independently, because two batches can wait for each other on different topics.
  */
 const TOGETHER_MS = 100
+/** Every broker has these, but one of 0.8.0 relies on them only if the heartbeat says so. */
+const CAPABILITIES = { detaches: true, handsOver: true }
 
 export interface PublisherDeps {
   readonly tenant: string
@@ -74,7 +76,7 @@ export class Publisher {
     const isHeartbeat = topic === `$SYS/${broker.id}/heartbeat`
     if (isHeartbeat || topic === `$SYS/${broker.id}/birth`) {
       const rulesDigest = broker.access?.rulesDigest()
-      packet.properties = { detaches: true, handsOver: true, ...(rulesDigest && { rulesDigest }) }
+      packet.properties = { ...CAPABILITIES, ...(rulesDigest && { rulesDigest }) }
     }
     if (!isHeartbeat) return this.#lanes.add(one)
     // A late heartbeat would trigger wills, so it skips the line, under a name with a sequence of its own.
@@ -182,12 +184,5 @@ export class Publisher {
 /** A call about one topic is rejected if that topic is over the cluster's limits. */
 const refusingTopic = (error: Error): Error => (isPermanent(error) ? refusal(Reason.topicInvalid, error) : error)
 
-function byTopic(batch: readonly Publication[]): Map<string | undefined, Publication[]> {
-  const topics = new Map<string | undefined, Publication[]>()
-  for (const one of batch) {
-    const known = topics.get(one.packet.topic)
-    if (known) known.push(one)
-    else topics.set(one.packet.topic, [one])
-  }
-  return topics
-}
+const byTopic = (batch: readonly Publication[]): Map<string | undefined, Publication[]> =>
+  Map.groupBy(batch, ({ packet }) => packet.topic)

@@ -51,9 +51,7 @@ export class QueueScreen {
    * @returns the rights that the clients' sessions confirm
    */
   async #confirm(clients: ReadonlyMap<Rights, string>): Promise<Set<Rights>> {
-    const { broker, detector } = this.#deps
-    // A broker of release 0.4.0 announces no rules, and lets another user resume a session without changing its routes.
-    if (detector.liveBrokers.some((name) => !detector.rulesDigestOf(name))) this.#recentReads.clear()
+    const { broker } = this.#deps
     const confirmed = new Set<Rights>()
     const confirm = async ([rights, client]: [Rights, string]): Promise<void> => {
       if (this.#areTrusted(rights, client, await this.#recentRead(rights, client))) confirmed.add(rights)
@@ -65,9 +63,7 @@ export class QueueScreen {
   #recentRead(rights: Rights, client: string): Promise<v1.GetSessionReply.$Properties> {
     const reads = this.#recentReads
     if (reads.size === 0) setTimeout(() => reads.clear(), CONFIRMED_MS).unref()
-    const read = reads.get(rights) ?? this.#reads.run(() => this.#deps.sessions.read(client))
-    reads.set(rights, read)
-    return read
+    return reads.getOrInsertComputed(rights, () => this.#reads.run(() => this.#deps.sessions.read(client)))
   }
 
   /** Whether this broker may withhold the client's messages on the basis of these rights. */

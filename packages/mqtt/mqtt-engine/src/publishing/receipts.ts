@@ -1,10 +1,10 @@
 /**
- * A publisher's QoS 2 messages between PUBLISH and PUBREL. At level 2 each gets a token before it is published, and
- * subscribers' sessions refuse a token they have seen. At level 1 there is only a mark set after publishing, so a
- * broker crash between the two steps duplicates the message.
+ * A publisher's QoS 2 messages between PUBLISH and PUBREL. Each gets a token before it is published, and subscribers'
+ * sessions refuse a token they have seen. A receipt that was stored at feature level 1 has no token, but only a mark that
+ * is set after publishing, so a broker crash between the two steps duplicates its message.
  */
 import { createHash } from 'node:crypto'
-import { type Inboxes, isUnsupported, type PublishId } from '@base-kv/state-client'
+import type { Inboxes, PublishId } from '@base-kv/state-client'
 import { v1 } from '@base-kv/protocol'
 import type { Packet } from '../packets/packet.ts'
 import { checkOwned, type OwnedSession } from '../sessions/owned-session.ts'
@@ -59,23 +59,14 @@ export class StoredReceipts implements Receipts {
 
   async begin(release: number[], accept: Incoming[]): Promise<Receipt[]> {
     const owned = this.#owned
-    const inboxes = this.#inboxes
-    // Always try level 2 first: another broker may already have stored receipts there.
-    const reply = await inboxes.receive({ ...owned, release, accept }).catch(async (thrown: unknown) => {
-      if (!isUnsupported(thrown)) throw thrown
-      await Promise.all(
-        release.map(async (messageId) => checkOwned(owned, await inboxes.deleteIncoming({ ...owned, messageId }))),
-      )
-      return null
-    })
-    if (reply) checkOwned(owned, reply)
-    const receipts = accept.slice(0, reply?.receipts?.length).map(async (one, at): Promise<Receipt | null> => {
-      const { token, published } = reply?.receipts?.[at] ?? {}
+    const reply = checkOwned(owned, await this.#inboxes.receive({ ...owned, release, accept }))
+    const receipts = (reply.receipts ?? []).map(async ({ token, published }, at): Promise<Receipt | null> => {
+      const one = accept[at] as Incoming
       if (!token) return this.#beginAtLevel1(one)
       return {
         ...one,
         published: Boolean(published),
-        id: { publisher: this.#publisher, token, floor: reply?.floor ?? 0 },
+        id: { publisher: this.#publisher, token, floor: reply.floor ?? 0 },
       }
     })
     return (await Promise.all(receipts)).filter((one) => one !== null)
@@ -88,13 +79,14 @@ export class StoredReceipts implements Receipts {
     await Promise.all(receipts.filter(({ id }) => !id).map((one) => this.#put(one, false)))
   }
 
+  /** Continues a receipt that was stored at feature level 1. */
   async #beginAtLevel1(one: Incoming): Promise<Receipt | null> {
     const { packet } = checkOwned(
       this.#owned,
       await this.#inboxes.getIncoming({ ...this.#owned, messageId: one.messageId }),
     )
     const found = packet?.length ? fromBytes<Packet & { fingerprint?: number; isToPublish?: boolean }>(packet) : null
-    // Earlier releases stored the whole packet instead of a fingerprint.
+    // Release 0.1.0 stored the whole packet instead of a fingerprint.
     if (found && (found.fingerprint ?? incomingOf(found).fingerprint) === one.fingerprint) {
       return { ...one, published: !found.isToPublish }
     }

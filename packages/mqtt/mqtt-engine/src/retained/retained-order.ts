@@ -8,28 +8,23 @@
  * overtaken after all is recognised by its version (retained-versions.ts).
  */
 import { randomBytes } from 'node:crypto'
-import { withResolvers } from '@base-kv/base'
-import { type BrokerState, isUnsupported } from '@base-kv/state-client'
+import type { BrokerState } from '@base-kv/state-client'
 import type { v1 } from '@base-kv/protocol'
 import type { Host } from '../host.ts'
 import type { Packet } from '../packets/packet.ts'
-import { retainedMessage, type RetainedMessages } from './retained-messages.ts'
+import { retainedMessage } from './retained-messages.ts'
 import { within } from '../within.ts'
 
 const PREVIOUS_WAIT_MS = 2_000
-/** How long to store messages without a ticket before trying level 3 again. */
-const UNSUPPORTED_MS = 10_000
 
 export interface RetainedOrderDeps {
   readonly tenant: string
   readonly state: BrokerState
-  /** Has the write of clusters below feature level 3. */
-  readonly retained: RetainedMessages
   retainOverride?(): ((packet: Packet) => Promise<void>) | null
 }
 
 export interface RetainedWrite {
-  /** 0 below feature level 3. */
+  /** 0 if the application has stored the message itself. */
   readonly version: number
   /** Resolves when the message may be delivered; null if it may be at once. */
   readonly previous: Promise<void> | null
@@ -57,7 +52,6 @@ export class RetainedOrder {
   readonly #openTickets = new Map<number, Promise<void>>()
   /** By own ticket: ends the wait for another broker. */
   readonly #waiting = new Map<number, () => void>()
-  #unsupportedUntilMs = 0
 
   constructor(broker: Host, deps: RetainedOrderDeps) {
     this.#broker = broker
@@ -72,20 +66,15 @@ export class RetainedOrder {
   /** Stores or removes a retained message. */
   async write(packet: Packet): Promise<RetainedWrite> {
     const override = this.#deps.retainOverride?.()
-    try {
-      if (!override && performance.now() >= this.#unsupportedUntilMs) return await this.#replace(packet)
-    } catch (thrown) {
-      if (!isUnsupported(thrown)) throw thrown
-      this.#unsupportedUntilMs = performance.now() + UNSUPPORTED_MS
-    }
-    await (override ? override(packet) : this.#deps.retained.store(packet))
+    if (!override) return this.#replace(packet)
+    await override(packet)
     return { version: 0, previous: null, release() {} }
   }
 
   async #replace(packet: Packet): Promise<RetainedWrite> {
     const { tenant, state } = this.#deps
     const number = ++this.#lastTicket
-    const { promise, resolve } = withResolvers()
+    const { promise, resolve } = Promise.withResolvers<void>()
     this.#openTickets.set(number, promise)
     const release = (): void => {
       this.#openTickets.delete(number)

@@ -2,7 +2,6 @@
  * Sends one client retained messages from the store, a page at a time and as fast as it accepts them: those of a new
  * subscription, and the current value of a topic on which it was last sent an outdated one.
  */
-import { withResolvers } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
 import type { Host, Link } from '../host.ts'
 import { MQTT_5 } from '../packets/packet-checks.ts'
@@ -101,7 +100,7 @@ export class RetainedSender {
   }
 
   #add(filter: string, request: FilterList | null, isNeeded: () => boolean, knownVersion?: number): Promise<void> {
-    const { promise, resolve } = withResolvers()
+    const { promise, resolve } = Promise.withResolvers<void>()
     const key = `${request ? 'subscribe' : 'refresh'} ${filter}`
     this.#waiting.get(key)?.done()
     this.#waiting.set(key, { filter, request, knownVersion, isNeeded, done: resolve })

@@ -1,6 +1,5 @@
 /** One client connection: dispatches its packets, and checks that it still owns its session. */
 import type { Readable } from 'node:stream'
-import { withResolvers } from '@base-kv/base'
 import { type Inboxes, publishedTopic } from '@base-kv/state-client'
 import { matches } from '@base-kv/topics'
 import type { Link } from '../host.ts'
@@ -33,7 +32,7 @@ export class Connection {
   readonly link: Link
   readonly #deps: ConnectionDeps
   readonly #inbound: Inbound
-  readonly #closed = withResolvers<Packet | null>()
+  readonly #closed = Promise.withResolvers<Packet | null>()
   #session: AttachedSession | null = null
   #outbound: Outbound | null = null
   /** Packets that arrived before CONNACK. */

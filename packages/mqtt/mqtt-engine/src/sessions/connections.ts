@@ -20,8 +20,6 @@ import { within } from '../within.ts'
 /** How long the previous broker has to publish or discard a will. Only it knows whether DISCONNECT arrived. */
 const HANDOVER_MS = 2_000
 const POLL_MS = 25
-/** How long a session is left attached for a successor. One at a broker before 0.3.0 fails if it is detached meanwhile. */
-const SUCCESSOR_MS = 5_000
 /** How long a closing broker waits for its connections' last writes. */
 const CLOSE_MS = 10_000
 const CONCURRENCY = 32
@@ -210,11 +208,8 @@ export class Connections {
     if (!session.isClean) life.disconnected(session.owned, expirySeconds)
     if (requestedWill)
       await throttle.run(() => wills.end(link.client, will, this.#broker, { delayMs, failed: requestScan }))
-    const release = (): Promise<void> =>
-      throttle.run(() => life.release(session.owned, expirySeconds, session.queue.isRaised))
     if (session.isClean) await throttle.run(() => inboxes.delete(session.owned))
-    else if (!notice || notice.replyTo) await release()
-    else setTimeout(() => void release().catch(requestScan), SUCCESSOR_MS).unref()
+    else await throttle.run(() => life.release(session.owned, expirySeconds))
     // A clean member's next CONNACK here waits, or a rolling restart would stop the member that is being given its jobs.
     await reassigned
   }

@@ -10,7 +10,7 @@ import type { Host, Listener } from '../host.ts'
 import type { LivePacket } from '../packets/packet.ts'
 
 /** A broker is dead after this many heartbeat intervals of silence. */
-export const SILENT_HEARTBEATS = 3
+const SILENT_HEARTBEATS = 3
 /** A longer silence of this broker is a gap. A shorter one cannot make another broker appear dead. */
 const GAP_HEARTBEATS = 2
 /** A broker that is silent for this many heartbeat intervals is avoided, although it may be alive. */
@@ -22,8 +22,6 @@ export type MonitoredBroker = Pick<Host, 'id' | 'heartbeatMs'> & { readonly mq: 
 interface LastHeard {
   readonly atMs: number
   readonly hasStopped: boolean
-  readonly detaches: boolean
-  readonly handsOver: boolean
   readonly rulesDigest: string | undefined
 }
 
@@ -82,16 +80,6 @@ export class FailureDetector {
     return Math.max(0, this.#wallMs() - diedMs)
   }
 
-  /** Brokers before 0.3.0 store every session as detached, also while its client is connected. */
-  hidesConnections(name: string): boolean {
-    return this.#others.get(name)?.detaches === false
-  }
-
-  /** Whether the broker is of a release after 0.3.0, and has not missed a heartbeat. */
-  handsOver(name: string): boolean {
-    return Boolean(this.#others.get(name)?.handsOver) && !this.isSuspect(name)
-  }
-
   /** The digest of the access rules that another broker last announced, even if it has since died. */
   rulesDigestOf(name: string): string | undefined {
     return this.#others.get(name)?.rulesDigest
@@ -99,22 +87,15 @@ export class FailureDetector {
 
   /** Whether this broker does the work that needs only one. Two can believe so during a failure. */
   get isCoordinator(): boolean {
-    const precedes = (name: string): boolean => name < this.#broker.id && Boolean(this.#others.get(name)?.handsOver)
-    return this.isSteady && !this.liveBrokers.some(precedes)
+    return this.isSteady && !this.liveBrokers.some((name) => name < this.#broker.id)
   }
 
-  #heard(
-    name: string,
-    hasStopped: boolean,
-    { detaches = false, handsOver = false, rulesDigest }: LivePacket['properties'] = {},
-  ): void {
+  #heard(name: string, hasStopped: boolean, { rulesDigest }: LivePacket['properties'] = {}): void {
     const atMs = this.#wallMs()
     if (name !== this.#broker.id) {
       this.#others.set(name, {
         atMs,
         hasStopped,
-        detaches,
-        handsOver,
         rulesDigest: hasStopped ? this.rulesDigestOf(name) : rulesDigest,
       })
       return this.onHeard(name, hasStopped)

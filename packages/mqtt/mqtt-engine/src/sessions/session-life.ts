@@ -8,7 +8,6 @@ import {
   CLEAN_EXPIRY_SECONDS,
   isCleanSession,
   isQueueMaxRaised,
-  QUEUE_MAX_RAISE,
   queueMaxOf,
 } from '@base-kv/state-client'
 import { v1 } from '@base-kv/protocol'
@@ -40,8 +39,6 @@ export interface AttachedQueue {
   readonly incarnation: number
   readonly queueMax: number
   readonly dropsOldest: boolean
-  /** See `QUEUE_MAX_RAISE`. */
-  readonly isRaised: boolean
   /** An earlier connection may have sent the messages below this sequence number without marking them. */
   readonly unmarkedEnd: number
 }
@@ -116,7 +113,7 @@ export class SessionLife {
     if (found.expired) await this.#deps.jobs.afterExpiry(client, found.expired)
     // These steps can take long, and a clean start would erase the session of a connection that has come meanwhile.
     if ((ends || found.expired) && (await sessions.read(client)).session) throw new SessionLost(client)
-    const request = {
+    const { session } = await state.inboxes.attach({
       ...options,
       client,
       broker: this.#broker.id,
@@ -125,27 +122,15 @@ export class SessionLife {
       expiresAttached: isClean,
       rewrites: Boolean(found.session),
       allowsBacklog: !isClean,
-    }
-    let { session } = await state.inboxes.attach(request)
+    })
     const wasPresent = Boolean(session?.version?.mod)
-    if (
-      session &&
-      !isClean &&
-      !session.allowsBacklog &&
-      !session.dropOldest &&
-      (session.queueMax ?? 0) <= QUEUE_MAX_RAISE
-    ) {
-      const queueMax = QUEUE_MAX_RAISE + (session.queueMax ?? 0)
-      ;({ session } = await state.inboxes.attach({ ...request, clean: false, rewrites: true, queueMax }))
-    }
     const owned = { tenant: options.tenant, client, version: session?.version ?? null }
     const queue: AttachedQueue = {
       start: session?.qos12?.start ?? 0,
       end: session?.qos12?.next ?? 0,
       incarnation: session?.version?.incarnation ?? 0,
-      queueMax: queueMaxOf(session ?? {}),
+      queueMax: session?.queueMax ?? 0,
       dropsOldest: Boolean(session?.dropOldest),
-      isRaised: isQueueMaxRaised(session ?? {}),
       unmarkedEnd: 0,
     }
     if (!wasPresent)
@@ -170,9 +155,9 @@ export class SessionLife {
 
   /**
    * Ends a session or starts its expiry interval. Does nothing if another connection has taken it over.
-   * @param isRaised see `QUEUE_MAX_RAISE`
+   * @param isRaised see `QUEUE_MAX_RAISE`. Attaching lowers it, so only an orphan can have it.
    */
-  async release(owned: OwnedSession, expirySeconds: number, isRaised: boolean): Promise<void> {
+  async release(owned: OwnedSession, expirySeconds: number, isRaised = false): Promise<void> {
     const { state, sessions } = this.#deps
     const { client, version } = owned
     if (expirySeconds > 0 && !isRaised) {
@@ -199,8 +184,8 @@ export class SessionLife {
     const settled = [...this.#disconnections].filter(([client]) => !isConnected(client))
     const failed = (thrown: unknown): void => void failures.push(thrown)
     const release = async ({ client, session }: v1.ListedSession.$Properties): Promise<void> => {
-      // A broker of an earlier release detaches a session without restoring its `queueMax`.
       if (!client || !session?.broker) return
+      // A broker up to 0.6.0 may have detached a session without restoring its `queueMax`.
       if (session.detachedMs && (isCleanSession(session) || !isQueueMaxRaised(session))) return
       const known = this.#disconnectionOf(client, session.version)
       const expiry = known?.expirySeconds ?? expiryOf(session)

@@ -160,10 +160,10 @@ export function subscriptionOf(stored: StoredSubscription): Subscription {
   return { topic: stored.filter ?? '', qos: stored.qos ?? 0, ...options }
 }
 
-/** The host's name for the login that holds the subscription. Brokers up to 0.4.0 neither store nor use it. */
+/** The host's name for the login that holds the subscription. A subscription that a broker up to 0.4.0 stored has none. */
 export const principalOf = (stored: StoredSubscription): string | undefined => optionsOf(stored).principal
 
-/** Whether the session's last connection stored the principal. An older broker may have resumed it as another user. */
+/** Whether the session's last connection stored the principal. That write can have failed, and brokers up to 0.4.0 did not make it. */
 export function hasCurrentPrincipal(
   stored: StoredSubscription,
   { version, detachedMs }: v1.Session.$Properties,

@@ -1,5 +1,5 @@
 /**
- * Tells another broker that one of its connections has lost its session. A broker that announces `handsOver` answers when
+ * Tells another broker that one of its connections has lost its session. That broker answers when
  * the packets of that connection have taken effect and its session is released.
  */
 import { isCleanSession } from '@base-kv/state-client'
@@ -62,7 +62,7 @@ export class TakeoverNotices {
     const owner = session.broker ?? ''
     const notice = { payload: Buffer.from(client), replaces: versionText(session.version), endsSession }
     // A clean session counts as detached for as long as it exists.
-    if (!detector.handsOver(owner) || (session.detachedMs && !isCleanSession(session))) {
+    if (detector.isSuspect(owner) || (session.detachedMs && !isCleanSession(session))) {
       await within(ANSWER_MS, new Promise((resolve) => this.#emit(owner, notice, resolve)))
       return false
     }

@@ -288,7 +288,7 @@ export class Wills {
   }
 }
 
-/** Earlier releases did not validate a will at CONNECT. */
+/** A stored will can come from a release that did not validate it at CONNECT. */
 const mayBePublished = (will: Packet, by: PublishingBroker, client: Client | null = null): Promise<boolean> =>
   new Promise((resolve) => {
     const { topic = '' } = will

@@ -1,13 +1,13 @@
 /** The delivery rules of MQTT 3.1.1, seen from clients of several brokers. */
 import { describe, expect, jest } from '@jest/globals'
-import { KvError, withResolvers } from '@base-kv/base'
+import { KvError } from '@base-kv/base'
 import { backlogLimits, deliveryCalls, InboxCommand } from '@base-kv/state-client'
 import { v1 } from '@base-kv/protocol'
 import { test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit'
 import { entityKey, nameText } from '@base-kv/topics'
 import * as mqtt from 'mqtt-packet'
-import { MESSAGE_BYTES_MAX } from '../../src/index.ts'
+import { MESSAGE_BYTES_MAX, toBytes } from '../../src/index.ts'
 import { tenant } from '../stores.ts'
 import { publish, subscribe } from '../test-client.ts'
 import type { Broker, StartServices } from './host.ts'
@@ -20,9 +20,9 @@ const subscriber = async (at: Broker, id: string, qos: number, more = {}) =>
   (await at.connect(id, more)).subscribe('a/+', qos)
 
 export function deliverySuite(startServices: StartServices): void {
-  describe.each([1, 2, 5])('at level %i', (level) => {
+  describe('queues', () => {
     test.each([1, 2])('live QoS %i messages follow the backlog, and the queue drains', async (qos) => {
-      const stores = await startServices(level)
+      const stores = await startServices()
       const [one, two] = await stores.twoBrokers()
       await (await subscriber(one, 'sub', qos)).disconnect()
       const pub = await one.connect('pub')
@@ -35,7 +35,7 @@ export function deliverySuite(startServices: StartServices): void {
     })
 
     test('unacknowledged packets are resent with their identifiers, and only they have DUP', async () => {
-      const stores = await startServices(level)
+      const stores = await startServices()
       const [one, two] = await stores.twoBrokers()
       const first = await (await one.connect('sub', {}, ['publish', 'pubrel'])).subscribe('a/b', 2)
       const pub = await one.connect('pub')
@@ -57,7 +57,7 @@ export function deliverySuite(startServices: StartServices): void {
     })
 
     test('a QoS 2 retransmission is published once, and its identifier is reusable after PUBREL', async () => {
-      const stores = await startServices(level)
+      const stores = await startServices()
       const [one, two] = await stores.twoBrokers()
       const sub = await subscriber(one, 'sub', 2)
       const message = publish('x', 2, { messageId: 7 })
@@ -71,10 +71,10 @@ export function deliverySuite(startServices: StartServices): void {
     })
 
     test('a delayed write is not overtaken by later messages', async () => {
-      const stores = await startServices(level)
+      const stores = await startServices()
       const one = await stores.broker()
       const [sub, pub] = [await subscriber(one, 'sub', 1), await one.connect('pub')]
-      const [reached, gate] = [withResolvers(), withResolvers()]
+      const [reached, gate] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
       one.faults.around = async ({ kind, write }, run) => {
         if (!write || kind !== InboxCommand.insert) return run()
         one.faults.around = (_call, next) => next()
@@ -93,7 +93,7 @@ export function deliverySuite(startServices: StartServices): void {
     test.each([false, true])(
       'a replaced connection cannot publish even if its broker was not notified (clean: %s)',
       async (clean) => {
-        const stores = await startServices(level)
+        const stores = await startServices()
         const [one, two] = await stores.twoBrokers()
         const sub = await subscriber(two, 'sub', 2)
         one.faults.isDeaf = true
@@ -109,7 +109,7 @@ export function deliverySuite(startServices: StartServices): void {
     )
 
     test('a connected subscriber gets a burst larger than its queue', async () => {
-      const stores = await startServices(level)
+      const stores = await startServices()
       const one = await stores.broker({ queueMax: 5 })
       const [sub, pub] = [await subscriber(one, 'sub', 2), await one.connect('pub')]
       pub.send(...numbers(100).map((n) => publish(n, 2)))
@@ -349,18 +349,15 @@ export function deliverySuite(startServices: StartServices): void {
     })
   })
 
-  test('a QoS 2 handshake begun at level 1 completes at level 2', async () => {
-    const own = await startServices(1)
-    for (const kind of [InboxCommand.insertOnce, deliveryCalls.deliver.kind, deliveryCalls.receive.kind]) {
-      const call = { key: Buffer.from('k'), kind, write: true, body: new Uint8Array(0) }
-      await expect(own.inbox.caller.call(call)).rejects.toMatchObject({ code: 'Unimplemented' })
-    }
-    const client = await subscriber(await own.broker(), 'c', 2)
+  test('a QoS 2 handshake that was stored at feature level 1 completes', async () => {
+    const broker = await (await startServices()).broker()
+    const client = await subscriber(broker, 'c', 2)
     client.ignores = ['pubrec']
     const message = publish('x', 2, { messageId: 70 })
+    const packet = toBytes({ ...message, isToPublish: true })
+    await broker.state.inboxes.putIncoming({ tenant, client: 'c', messageId: 70, packet })
     client.send(message)
     await client.expect('pubrec')
-    await own.upgrade()
     client.send(message, publish('between', 2), { cmd: 'pubrel', messageId: 70 }, message, publish('end', 2))
     expect(await client.payloadsUpTo('end')).toEqual(['x', 'between', 'x', 'end'])
   })

@@ -1,6 +1,5 @@
 /** Members join and leave a shared subscription while messages are published. */
 import { describe, expect, jest } from '@jest/globals'
-import { withResolvers } from '@base-kv/base'
 import { DistCommand, DistQuery } from '@base-kv/state-client'
 import { sleep, test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit'
@@ -21,7 +20,7 @@ async function members({ state }: Broker) {
 
 /** Holds the broker's next such call to dist.worker, before the store sees it or after it has answered. */
 function hold(at: Broker, call: { kind: number; write: boolean }, when: 'request' | 'reply') {
-  const [reached, released] = [withResolvers(), withResolvers()]
+  const [reached, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
   at.faults.aroundRoutes = async ({ kind, write }, run) => {
     if (kind !== call.kind || write !== call.write) return run()
     at.faults.aroundRoutes = (_call, next) => next()
@@ -52,7 +51,11 @@ export function groupMembershipSuite(startServices: StartServices): void {
       const [leaver, other] = [await member(one, 'leaver', clean), await member(one, 'other', clean)]
       // Other removals, of the session's own routes, are not delayed.
       const { routes } = one.state
-      const [reached, released, removeRoutes] = [withResolvers(), withResolvers(), routes.remove.bind(routes)]
+      const [reached, released, removeRoutes] = [
+        Promise.withResolvers<void>(),
+        Promise.withResolvers<void>(),
+        routes.remove.bind(routes),
+      ]
       routes.remove = async (request) => {
         if (request.routes!.some(({ group }) => group)) {
           reached.resolve()

@@ -35,5 +35,4 @@ export interface Services extends Stores {
   twoBrokers(): Promise<readonly [Broker, Broker]>
 }
 
-/** @param level the feature level of the stores */
-export type StartServices = (level?: number) => Promise<Services>
+export type StartServices = () => Promise<Services>

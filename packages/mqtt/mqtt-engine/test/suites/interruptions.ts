@@ -67,21 +67,18 @@ export function interruptionsSuite(startServices: StartServices): void {
       expect([messages(after), idsOf(after)]).toEqual([[`a/b=m q${granted} dup`], idsOf(before)])
     })
 
-    test.each([1, 3])(
-      'keeps the lower QoS that a queued message got when it was first sent, at level %i',
-      async (level) => {
-        const one = await (await startServices(level)).broker()
-        await hangUp(await (await one.connect('c')).subscribe('a/b', 2))
-        await send(await one.connect('p'), publish('m', 2))
-        await one.state.inboxes.subscribe({ tenant, client: 'c', subscriptions: [{ filter: 'a/b', qos: 1 }] })
-        const before = await send(await one.connect('c', {}, ['publish']))
-        await hangUp(await send(before, subscribe('a/b', 2)))
-        expect([before, await send(await one.connect('c'))].flatMap(messages)).toEqual(['a/b=m q1', 'a/b=m q1 dup'])
-      },
-    )
+    test('keeps the lower QoS that a queued message got when it was first sent', async () => {
+      const one = await (await startServices()).broker()
+      await hangUp(await (await one.connect('c')).subscribe('a/b', 2))
+      await send(await one.connect('p'), publish('m', 2))
+      await one.state.inboxes.subscribe({ tenant, client: 'c', subscriptions: [{ filter: 'a/b', qos: 1 }] })
+      const before = await send(await one.connect('c', {}, ['publish']))
+      await hangUp(await send(before, subscribe('a/b', 2)))
+      expect([before, await send(await one.connect('c'))].flatMap(messages)).toEqual(['a/b=m q1', 'a/b=m q1 dup'])
+    })
 
-    test.each([1, 3])('is completed for a retained message, at another broker and at level %i', async (level) => {
-      const [one, other] = await (await startServices(level)).twoBrokers()
+    test('is completed for a retained message, at another broker', async () => {
+      const [one, other] = await (await startServices()).twoBrokers()
       await send(await one.connect('p'), ...[1, 2].map((qos) => publish('m', qos, { topic: `a/${qos}`, retain: true })))
       const first = await send(await one.connect('c', {}, ['publish']), subscribe('a/+', 2))
       await hangUp(first)

@@ -1,11 +1,11 @@
 /** Connected and new subscribers end with the same retained value. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect } from '@jest/globals'
-import { KvError, withResolvers } from '@base-kv/base'
+import { KvError } from '@base-kv/base'
 import { InboxCommand, RetainCommand, RetainQuery } from '@base-kv/state-client'
 import { currentSimulation, test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit'
-import { fromBytes, type Packet } from '../../src/index.ts'
+import { fromBytes, type Packet, retainedMessage } from '../../src/index.ts'
 import { tenant } from '../stores.ts'
 import { publish } from '../test-client.ts'
 import type { Broker, StartServices } from './host.ts'
@@ -28,7 +28,7 @@ async function storedValues({ state }: Broker) {
 
 /** Withholds the reply to the broker's next call of this kind to retain.store. */
 function stallAfter(broker: Broker, kind: number, write: boolean) {
-  const [reached, resumed] = [withResolvers(), withResolvers()]
+  const [reached, resumed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
   broker.faults.aroundRetained = async (call, run) => {
     if (call.kind !== kind || call.write !== write) return run()
     broker.faults.aroundRetained = (_call, next) => next()
@@ -246,18 +246,14 @@ export function retainedSuite(startServices: StartServices): void {
     expect(performance.now() - startMs).toBeLessThan(1_000)
   })
 
-  test('retained messages work below level 3, and get versions after the upgrade', async () => {
-    const stores = await startServices(2)
-    const one = await stores.broker()
-    const pub = await one.connect('pub')
+  test('a retained message that was stored without a version is sent, and its successor has one', async () => {
+    const one = await (await startServices()).broker()
     const stored = async () => (await one.state.retained.match({ tenant, filter: 'a/b' })).messages?.[0]
-    pub.send(retain('1'), retain('2'))
-    await pub.expect('puback', 2)
+    await one.state.retained.retain({ tenant, messages: [retainedMessage(retain('2'))] })
     expect([await storedValues(one), (await stored())?.version]).toEqual([{ 'a/b': '2' }, 0])
-    await stores.upgrade(3)
-    await sleep(10_000)
+    const pub = await one.connect('pub')
     pub.send(retain('3'))
-    await pub.expect('puback', 3)
+    await pub.expect('puback')
     expect(await storedValues(one)).toEqual({ 'a/b': '3' })
     expect((await stored())?.version).toBeGreaterThan(0)
   })

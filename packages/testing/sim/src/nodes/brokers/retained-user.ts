@@ -28,7 +28,7 @@ export const retainedUser: UserKind = {
     let count = 0
     return {
       async step() {
-        // Brokers write one message at a time from feature level 3 on.
+        // Brokers write one message at a time, and callers of the gRPC service several.
         const replaces = random.below(2) === 0
         const some = Array.from({ length: replaces ? 1 : 1 + random.below(3) }, () => ({
           topic: one(random, TOPICS),
