@@ -28,7 +28,6 @@ test.each(['0.1.0', '0.6.0'])(
     cpSync(join(archive.path, 'data'), nodes.dataDir('n1'), { recursive: true })
     nodes.startNode('n1')
     await nodes.ready('n1')
-    await nodes.ok(['cluster', 'upgrade'], { inProcess: true })
 
     await using stack = new AsyncDisposableStack()
     const { inboxes } = stack.adopt(openBrokerState({ endpoints: nodes.endpoints }), (state) => state.close())

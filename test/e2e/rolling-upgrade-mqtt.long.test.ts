@@ -1,4 +1,4 @@
-/** The procedure of docs/upgrade.md, from the last release without backlogs, under writes and MQTT traffic. */
+/** The procedure of docs/upgrade.md, from the previous release, under writes and MQTT traffic. */
 import { connect } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from '@jest/globals'
@@ -8,11 +8,11 @@ import mqtt, { type IClientOptions, type MqttClient } from 'mqtt'
 import { type BrokerProcess, lasting, startBroker } from '../harness/broker-process.ts'
 import { allStores, TestCluster } from '../harness/cluster.ts'
 import { PacedSubscriber } from '../harness/paced-subscriber.ts'
-import { buildRelease, hasRelease, releaseOf } from '../harness/released.ts'
+import { buildRelease, hasRelease, PREVIOUS_RELEASE } from '../harness/released.ts'
 import { startWriters } from '../harness/writers.ts'
 
-const { commit } = releaseOf('0.6.0')
-/** The default. With 0.6.0, only so many messages survive a disconnect. */
+const { version, commit } = PREVIOUS_RELEASE
+/** The default. A longer queue is a backlog. */
 const QUEUE_MAX = 1_000
 const BATCH = 100
 const WAIT_MS = 180_000
@@ -48,7 +48,7 @@ function startPublisher(client: MqttClient, topic: string, qos: 1 | 2, pauseMs: 
 }
 
 ;(hasRelease(commit) ? test : test.skip)(
-  'an upgrade from 0.6.0 to level 5 under load, with brokers and backlogs, loses nothing',
+  `an upgrade from ${version} under load, with brokers and backlogs, loses nothing`,
   async () => {
     const old = { checkout: await buildRelease(commit) }
     await using nodes = await TestCluster.reserve({ env: allStores })
@@ -120,13 +120,8 @@ function startPublisher(client: MqttClient, topic: string, qos: 1 | 2, pauseMs: 
       await nodes.ready(name)
       await nodes.ok(['node', 'undrain', name])
     }
-    await restartBrokers()
-    expect(JSON.parse(await nodes.ok(['cluster', 'upgrade', '--dry-run']))).toMatchObject({ currentLevel: 4 })
-    expect(JSON.parse(await nodes.ok(['cluster', 'upgrade']))).toMatchObject({ currentLevel: 5, done: true })
 
-    // The offline session gets the limits of level 5 with this connection. The others still have those of level 4.
-    await offline.connect(brokers[0]!.port())
-    offline[Symbol.dispose]()
+    // The brokers are upgraded while the subscribers have backlogs.
     clearInterval(pace)
     for (const worker of workers) worker.allow(0)
     await Promise.all(publishers.map((one) => one.burst(1.2 * QUEUE_MAX)))
