@@ -1,6 +1,5 @@
 export { AccessControl } from './access-control.ts'
 export { type Credentials, credentialsOf } from './authenticator.ts'
-export { CheckQueue } from './check-queue.ts'
 export type { VerifiedToken } from './check-token.ts'
 export { isForeignHost } from './foreign-host.ts'
 export { Identities } from './identities.ts'

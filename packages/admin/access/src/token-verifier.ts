@@ -1,7 +1,6 @@
 /** Verifies JSON Web Tokens, remembers the results, and reports when a token in use stops being valid. */
 import { isDeepStrictEqual } from 'node:util'
-import { KvError, toKvError } from '@base-kv/base'
-import { CheckQueue } from './check-queue.ts'
+import { KvError, Semaphore, toKvError } from '@base-kv/base'
 import { checkToken, expiredError, type TrustedIssuer, type VerifiedToken } from './check-token.ts'
 import type { Issuer } from './issuers.ts'
 import { KeySet, type KeySetDeps } from './key-set.ts'
@@ -9,6 +8,7 @@ import { hashToken } from './token-text.ts'
 
 const REMEMBERED_MAX = 10_000
 const REFUSAL_KEPT_MS = 2_000
+/** The checks share the thread pool with disk operations. */
 const RUNNING_MAX = 16
 const WAITING_MAX = 4_096
 
@@ -21,7 +21,7 @@ export class TokenVerifier {
   readonly #valid = new Map<string, VerifiedToken>()
   readonly #refused = new Map<string, { readonly error: KvError; readonly untilMs: number }>()
   readonly #pending = new Map<string, Promise<VerifiedToken | KvError>>()
-  readonly #queue = new CheckQueue(RUNNING_MAX, WAITING_MAX)
+  readonly #queue = new Semaphore({ limit: RUNNING_MAX })
   readonly #watches = new Set<{ readonly token: VerifiedToken; end(reason: KvError): void }>()
   #cancelSweep: (() => void) | undefined
 
@@ -127,7 +127,7 @@ export class TokenVerifier {
   }
 
   async #inTurn<T>(check: () => Promise<T>): Promise<T> {
-    if (this.#queue.isFull) throw new KvError('TryLater', 'too many tokens are waiting to be verified')
+    if (this.#queue.waiting >= WAITING_MAX) throw new KvError('TryLater', 'too many tokens are waiting to be verified')
     return this.#queue.run(check)
   }
 

@@ -3,7 +3,7 @@
  * reconnects is cheap and a flood of other logins does not delay known clients.
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
-import { CheckQueue } from '@base-kv/access'
+import { Semaphore } from '@base-kv/base'
 import { verifyPassword } from './password-hash.ts'
 
 /** Half of the thread pool, which also serves DNS and file reads. */
@@ -18,7 +18,7 @@ export class PasswordChecks {
   readonly #key = randomBytes(32)
   /** A keyed digest of the correct password, by its hash. */
   readonly #remembered = new Map<string, Buffer>()
-  readonly #queue = new CheckQueue(RUNNING_MAX, WAITING_MAX)
+  readonly #queue = new Semaphore({ limit: RUNNING_MAX })
 
   constructor(verify = verifyPassword) {
     this.#verify = verify
@@ -28,7 +28,7 @@ export class PasswordChecks {
   async check(password: Uint8Array, hash: string, isAbandoned: () => boolean): Promise<CheckResult> {
     const digest = createHmac('sha256', this.#key).update(hash).update(password).digest()
     if (this.#recognizes(hash, digest)) return 'correct'
-    if (this.#queue.isFull) return 'busy'
+    if (this.#queue.waiting >= WAITING_MAX) return 'busy'
     return this.#queue.run(async () => {
       if (isAbandoned()) return 'busy'
       if (this.#recognizes(hash, digest)) return 'correct'

@@ -55,7 +55,7 @@ export class RequestReader {
   start(): void {
     if (this.#isClosed) return
     if (!this.#isCompressed || this.#method.kind === 'bidi') this.#pump()
-    else this.#releaseSlot = this.#deps.budget.whenDecompressionAllowed(() => this.#pump())
+    else this.#releaseSlot = this.#deps.budget.decompressions.acquire(() => this.#pump())
   }
 
   push(next: Buffer | 'end'): void {

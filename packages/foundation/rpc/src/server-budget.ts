@@ -1,5 +1,7 @@
 /** Bounds the memory that clients can tie up in a server, across all connections. */
+import { Semaphore } from '@base-kv/base'
 import type { ServerConnection } from './listener.ts'
+import { timers } from './real-timers.ts'
 import type { RpcServerLimits } from './server-types.ts'
 
 /** Messages up to this size always pass. The limit on calls bounds their total. */
@@ -8,7 +10,7 @@ const SMALL_MESSAGE_BYTES = 16 * 1024
 const CONNECTION_SHARE = 1 / 16
 const HARD_CAP_FACTOR = 3
 const DECOMPRESSIONS_MAX = 8
-/** A client that is slow to send its compressed request gives its slot up after this time. */
+/** Clients that are slow to send their compressed requests block the others for this time. */
 const DECOMPRESSION_LEASE_MS = 250
 
 export class ServerBudget {
@@ -16,9 +18,12 @@ export class ServerBudget {
   unreadBytes = 0
   /** Request bytes that are partly received, or that belong to unanswered unary calls. */
   requestBytes = 0
+  /** The compressed requests that are being read. A small one can inflate a thousandfold. */
+  readonly decompressions = new Semaphore({
+    limit: DECOMPRESSIONS_MAX,
+    lease: { durationMs: DECOMPRESSION_LEASE_MS, timers },
+  })
   readonly #limits: RpcServerLimits
-  readonly #waiting = new Set<() => void>()
-  #decompressions = 0
 
   constructor(limits: RpcServerLimits) {
     this.#limits = limits
@@ -44,31 +49,5 @@ export class ServerBudget {
 
   admitsRequest(bytes: number): boolean {
     return bytes <= SMALL_MESSAGE_BYTES || this.requestBytes <= this.#limits.bufferedRequestBytesMax
-  }
-
-  /**
-   * Runs `read` when a decompression slot is free: a small compressed request can inflate a thousandfold.
-   * @returns releases the slot, or leaves the queue
-   */
-  whenDecompressionAllowed(read: () => void): () => void {
-    let lease: NodeJS.Timeout | undefined
-    const start = (): void => {
-      this.#waiting.delete(start)
-      this.#decompressions++
-      lease = setTimeout(release, DECOMPRESSION_LEASE_MS)
-      read()
-    }
-    const release = (): void => {
-      this.#waiting.delete(start)
-      if (lease === undefined) return
-      clearTimeout(lease)
-      lease = undefined
-      this.#decompressions--
-      const [next] = this.#waiting
-      next?.()
-    }
-    if (this.#decompressions < DECOMPRESSIONS_MAX) start()
-    else this.#waiting.add(start)
-    return release
   }
 }

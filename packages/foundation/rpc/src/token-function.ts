@@ -1,15 +1,9 @@
 /** Bearer tokens that change while a channel is open. */
-import { KvError, type Timers, withTimeout } from '@base-kv/base'
+import { KvError, withTimeout } from '@base-kv/base'
 import type { BidiEvents, ChannelOptions, TokenFunction } from './channel-types.ts'
+import { timers } from './real-timers.ts'
 
 const ANSWER_WITHIN_MS = 10_000
-
-const timers: Timers = {
-  after(delayMs, run) {
-    const timer = setTimeout(run, delayMs)
-    return () => clearTimeout(timer)
-  },
-}
 
 /** To be spread into the options of a channel. */
 export const tokenOptions = (

@@ -20,7 +20,7 @@ import { RetainedVersions } from './retained/retained-versions.ts'
 import { SessionLife } from './sessions/session-life.ts'
 import type { Sessions } from './sessions/sessions.ts'
 import { TakeoverNotices } from './sessions/takeover-notices.ts'
-import { Throttle } from './throttle.ts'
+import { newThrottle } from './call-limits.ts'
 import { Wills } from './sessions/wills.ts'
 
 /** Topics whose retained version a broker remembers for its clean sessions. */
@@ -78,7 +78,7 @@ export class Engine {
       broker,
       publishGate: new BatchGate(),
       memory,
-      throttle: new Throttle(),
+      throttle: newThrottle(),
       retained,
       liveVersions: new RetainedVersions(BROKER_TOPICS),
       inboxes: state.inboxes,

@@ -8,6 +8,7 @@
 import { KvError } from '@base-kv/base'
 import type { Inboxes } from '@base-kv/state-client'
 import { v1 } from '@base-kv/protocol'
+import { withReservation } from '../call-limits.ts'
 import { Coalescer } from '../coalescer.ts'
 import type { Link } from '../host.ts'
 import type { MessageMemory } from './message-memory.ts'
@@ -122,7 +123,7 @@ export class ExchangeRecord {
     const { link, memory } = this.#deps
     if (this.#hasChanged) {
       const write = (): Promise<void> =>
-        retryWhileOpen(link.client, () => memory.calls.run(this.#bytes, () => this.#write()))
+        retryWhileOpen(link.client, () => withReservation(memory.calls, this.#bytes, () => this.#write()))
       this.#saved = this.#writer.run('', write).catch((thrown: unknown) => link.fail(thrown))
     }
     this.#hasChanged = false

@@ -9,7 +9,7 @@ import { getHeapStatistics } from 'node:v8'
 import { assert, usableMemoryBytes } from '@base-kv/base'
 import { bufferedBytes, LARGE_MESSAGE_BYTES } from '../packets/message-limits.ts'
 import type { Packet } from '../packets/packet.ts'
-import { Reservations } from './reservations.ts'
+import { newReservations } from '../call-limits.ts'
 
 const MIB = 1024 * 1024
 /** What may wait for one client when a QoS 0 message is added. */
@@ -51,9 +51,9 @@ export class MessageMemory {
   /** The accounts that are not empty. */
   accounts = 0
   /** For calls that end whatever any client does. They must never wait for `deliveries`, which can wait for them. */
-  readonly calls = new Reservations(() => this.#reservedBytesMax)
+  readonly calls = newReservations(() => this.#reservedBytesMax)
   /** For reading a queued message and handing it to its socket. */
-  readonly deliveries = new Reservations(() =>
+  readonly deliveries = newReservations(() =>
     Math.min(this.#reservedBytesMax, SOCKET_SHARE * this.#bytesMax - this.#writingBytes),
   )
   /** The open connections. */

@@ -3,6 +3,7 @@
  * queue fill it otherwise. Everything in it is in the queue too, so it can be emptied at any time.
  */
 import { SlidingList } from '@base-kv/base'
+import { withReservation } from '../call-limits.ts'
 import type { Link } from '../host.ts'
 import { MemoryAccount, type MessageMemory } from './message-memory.ts'
 import { PACKET_BYTES } from '../packets/message-limits.ts'
@@ -114,7 +115,7 @@ export class PrefetchBuffer {
     if (limit === 0 || (queue.largeBytes > 0 && !this.#fits({ bytes: queue.largeBytes }, length, room))) return
     this.#awaitsMemory = true
     const bytes = queue.largeBytes
-    void memory.deliveries.run(bytes, async () => {
+    void withReservation(memory.deliveries, bytes, async () => {
       this.#awaitsMemory = false
       if (link.client.closed) return
       await (this.reading = this.#read(limit, room).catch((thrown: unknown) => link.fail(thrown)))

@@ -1,4 +1,5 @@
 /** The calls with which a broker reads a session's queue and stores its progress. */
+import type { Semaphore } from '@base-kv/base'
 import { type Inboxes, usualIdOf } from '@base-kv/state-client'
 import { v1 } from '@base-kv/protocol'
 import { bufferedBytes, LARGE_MESSAGE_BYTES } from '../packets/message-limits.ts'
@@ -6,7 +7,6 @@ import { checkOwned, type OwnedSession } from '../sessions/owned-session.ts'
 import type { LivePacket } from '../packets/packet.ts'
 import { fromBytes, toBytes } from '../packets/packet-bytes.ts'
 import { withSharedPayload } from '../packets/shared-payloads.ts'
-import type { Throttle } from '../throttle.ts'
 
 export interface QueueEntry {
   readonly sequence: number
@@ -63,9 +63,9 @@ export class StoredQueue {
   largeBytes = 0
   readonly #owned: OwnedSession
   readonly #inboxes: Inboxes
-  readonly #throttle: Throttle
+  readonly #throttle: Semaphore
 
-  constructor(owned: OwnedSession, { inboxes, throttle }: { readonly inboxes: Inboxes; readonly throttle: Throttle }) {
+  constructor(owned: OwnedSession, { inboxes, throttle }: { readonly inboxes: Inboxes; readonly throttle: Semaphore }) {
     this.#owned = owned
     this.#inboxes = inboxes
     this.#throttle = throttle

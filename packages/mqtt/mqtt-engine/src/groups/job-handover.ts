@@ -24,7 +24,7 @@ import { isPermanent, retryUnlessRejected } from '../retry.ts'
 import type { MessageMemory } from '../delivery/message-memory.ts'
 import { isExpired } from '../delivery/send-buffer.ts'
 import { type Fetched, fetchedOf, StoredQueue } from '../delivery/stored-queue.ts'
-import { Throttle } from '../throttle.ts'
+import { newThrottle, withReservation } from '../call-limits.ts'
 
 /** How long the jobs that are only in memory are kept during an outage. */
 const RETRY_MS = 60_000
@@ -74,7 +74,7 @@ const isJob = ({ topic }: { readonly topic?: string | null }): boolean => isMemb
 
 export class JobHandover {
   readonly #deps: JobHandoverDeps
-  readonly #throttle = new Throttle()
+  readonly #throttle = newThrottle()
 
   constructor(deps: JobHandoverDeps) {
     this.#deps = deps
@@ -163,7 +163,7 @@ export class JobHandover {
     const { inboxes } = this.#deps.state
     const queue = new StoredQueue(owned, { inboxes, throttle: this.#throttle })
     for (;;) {
-      const page = await this.#deps.memory.calls.run(queue.largeBytes, () =>
+      const page = await withReservation(this.#deps.memory.calls, queue.largeBytes, () =>
         queue.fetch({ after, limit: PAGE_JOBS, withExpired: true }),
       )
       const jobs = removableOf((page.messages ?? []).filter((one) => isJob(one) && picks(one)))

@@ -10,7 +10,7 @@ import type { FailureDetector } from '../sessions/failure-detector.ts'
 import type { Host, Rights } from '../host.ts'
 import { CONFIRMED_MS, hasCurrentPrincipal, type Sessions } from '../sessions/sessions.ts'
 import { delivers, rightsOf } from './subscriber-rights.ts'
-import { Throttle } from '../throttle.ts'
+import { newThrottle } from '../call-limits.ts'
 
 export interface QueueScreenDeps {
   readonly broker: Host
@@ -21,7 +21,7 @@ export interface QueueScreenDeps {
 export class QueueScreen {
   readonly #deps: QueueScreenDeps
   readonly #recentReads = new Map<Rights, Promise<v1.GetSessionReply.$Properties>>()
-  readonly #reads = new Throttle()
+  readonly #reads = newThrottle()
 
   constructor(deps: QueueScreenDeps) {
     this.#deps = deps

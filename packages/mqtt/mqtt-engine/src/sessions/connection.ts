@@ -1,4 +1,5 @@
 /** One client connection: dispatches its packets, and checks that it still owns its session. */
+import type { Semaphore } from '@base-kv/base'
 import type { Readable } from 'node:stream'
 import { type Inboxes, publishedTopic } from '@base-kv/state-client'
 import { matches } from '@base-kv/topics'
@@ -13,7 +14,6 @@ import { LocalReceipts, StoredReceipts } from '../publishing/receipts.ts'
 import type { Backlog } from '../delivery/send-buffer.ts'
 import type { AttachedSession } from './session-life.ts'
 import { StoredQueue } from '../delivery/stored-queue.ts'
-import type { Throttle } from '../throttle.ts'
 import { within } from '../within.ts'
 
 /** How long QoS 0 messages wait for the ownership check, so that they keep flowing without a quorum. */
@@ -25,7 +25,7 @@ const REPLIES_MAX = 100_000
 
 export interface ConnectionDeps extends InboundDeps, OutboundDeps {
   readonly inboxes: Inboxes
-  readonly throttle: Throttle
+  readonly throttle: Semaphore
 }
 
 export class Connection {
