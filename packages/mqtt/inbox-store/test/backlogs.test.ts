@@ -4,7 +4,7 @@ import { backlogLimits, inboxCalls, InboxCommand, Inboxes } from '@base-kv/state
 import { v1 } from '@base-kv/protocol'
 import type { RangeWriter } from '@base-kv/range'
 import { test } from '@base-kv/sim/stores'
-import { until, VirtualTime } from '@base-kv/test-kit'
+import { VirtualTime } from '@base-kv/test-kit'
 import { defaultTopicLimits, entityKey, nameText } from '@base-kv/topics'
 import { Pairs } from '../../service-common/test/fuzz-service.ts'
 import { startService } from '../../service-common/test/service-cluster.ts'
@@ -22,9 +22,6 @@ async function start(queueMax = 2) {
   const backlogs = new Backlogs(() => space)
   const options = { topics: defaultTopicLimits, ...inboxDefaults, queueMax }
   const service = await startService('inbox.store', ({ clock }) => new InboxCoprocessor(options, { clock, backlogs }))
-  const { node } = service
-  await node.run(() => node.store.enableLevel(5))
-  await until('level 5', () => [...node.store.ranges].every((range) => range.level === 5))
   const inboxes = new Inboxes(service.caller)
   let brokerCounter = 0
 

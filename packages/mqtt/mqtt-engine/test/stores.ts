@@ -1,8 +1,6 @@
 /** The three MQTT services on simulated stores, with a way to delay or fail each broker's calls and live messages. */
 import { type BrokerState, Inboxes, Retained, Routes, type StateCaller } from '@base-kv/state-client'
-import { LATEST_LEVEL } from '@base-kv/landscape'
 import type { v1 } from '@base-kv/protocol'
-import { until } from '@base-kv/test-kit'
 import { defaultTopicLimits as topics } from '@base-kv/topics'
 import mqemitter from 'mqemitter'
 import { DistCoprocessor, distDefaults } from '../../dist-worker/src/index.ts'
@@ -24,10 +22,6 @@ export async function startMqttStores() {
     startService('dist.worker', (deps) => new DistCoprocessor({ topics, ...distDefaults }, deps)),
     startService('retain.store', (deps) => new RetainCoprocessor({ topics }, deps)),
   ])
-  for (const { node } of [inbox, retain]) {
-    await node.run(() => node.store.enableLevel(LATEST_LEVEL))
-    await until('the latest level', () => [...node.store.ranges].every((range) => range.level === LATEST_LEVEL))
-  }
   const bus = mqemitter()
 
   /** One broker's access to the cluster. */
