@@ -1,7 +1,7 @@
 /** Live messages through a cluster: the suite that all emitters for aedes share, and what happens when nodes go. */
 import { randomUUID } from 'node:crypto'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { ClusterEmitter, type ClusterEmitterOptions } from '@base-kv/mqemitter/internal'
+import { ClusterEmitter, type ClusterEmitterOptions } from '@base-kv/mqemitter'
 // @ts-expect-error it has no types
 import abstractEmitter from 'mqemitter/abstractTest.js'
 import { until } from '@base-kv/test-kit'

@@ -1,7 +1,7 @@
 /** What the commands, the admin API, the metrics and the dashboard show about real MQTT brokers. */
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { openBrokerState } from '@base-kv/state-client'
-import { ClusterEmitter } from '@base-kv/mqemitter/internal'
+import { ClusterEmitter } from '@base-kv/cluster-emitter'
 import { freePorts, until } from '@base-kv/test-kit'
 import mqtt from 'mqtt'
 import { chromiumPath, launchBrowser } from '../harness/browser.ts'

@@ -1,7 +1,7 @@
 /** The broker's server on a simulated cluster. Clients reach it through `handle`. */
 import { openBrokerState } from '@base-kv/state-client'
 import type { ClientDeps } from '@base-kv/client/internal'
-import { ClusterEmitter } from '@base-kv/mqemitter/internal'
+import { ClusterEmitter } from '@base-kv/cluster-emitter'
 import { loadBrokerConfig } from '@base-kv/mqtt-broker'
 import { IN_FLIGHT_DEFAULT } from '@base-kv/mqtt-engine'
 import { MqttServer } from '../../packages/app/mqtt-broker/src/server/mqtt-server.ts'

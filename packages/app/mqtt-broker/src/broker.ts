@@ -6,7 +6,7 @@ import { TokenVerifier } from '@base-kv/access'
 import type { Log } from '@base-kv/base'
 import { type BrokerState, openBrokerState } from '@base-kv/state-client'
 import { type FollowedFiles, processLimits, realClock, realTimers } from '@base-kv/config'
-import { answerQuestions, ClusterEmitter } from '@base-kv/mqemitter/internal'
+import { ClusterEmitter } from '@base-kv/cluster-emitter'
 import { IN_FLIGHT_DEFAULT, Reason, reasonError } from '@base-kv/mqtt-engine'
 import { type ClientLog, clientLog, expiryMsOf, parseCertificates, type TlsOptions, transportOf } from '@base-kv/rpc'
 import { Access } from './access.ts'
@@ -83,7 +83,7 @@ export class Broker {
     const cluster = { endpoints: config.endpoints, ...deps.credentials.cluster }
     this.#cluster = openBrokerState(cluster)
     this.#emitter = new ClusterEmitter({ ...cluster, tenant: config.tenant })
-    answerQuestions(this.#emitter, ({ client, disconnect }) => this.#answerOperator(client ?? '', Boolean(disconnect)))
+    this.#emitter.answerQuestions(({ client, disconnect }) => this.#answerOperator(client ?? '', Boolean(disconnect)))
     this.#probe = new ClusterProbe(config.tenant, this.#cluster, deps.log)
   }
 

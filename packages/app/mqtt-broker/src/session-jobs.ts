@@ -1,7 +1,7 @@
 /** What `mqtt session del` does with the session's jobs. */
 import { KvError } from '@base-kv/base'
 import { type BrokerState, membershipOf } from '@base-kv/state-client'
-import { ClusterEmitter } from '@base-kv/mqemitter/internal'
+import { ClusterEmitter } from '@base-kv/cluster-emitter'
 import { type Emitter, handOverJobs, SessionLost } from '@base-kv/mqtt-engine'
 
 /** The emitter itself would wait for ever. */

@@ -1,7 +1,7 @@
 /** Sends the heartbeats from which the nodes list this broker, and notice when it fails. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { VERSION } from '@base-kv/config'
-import type { ClusterEmitter } from '@base-kv/mqemitter/internal'
+import type { ClusterEmitter } from '@base-kv/cluster-emitter'
 import type { BrokerConfig } from './config.ts'
 
 /** live.proto specifies it. */

@@ -5,7 +5,7 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError } from '@base-kv/base'
-import type { ClusterEmitter } from '@base-kv/mqemitter/internal'
+import type { ClusterEmitter } from '@base-kv/cluster-emitter'
 
 const ANSWER_MS = 300
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { ClusterEmitter } from '../src/internal.ts'
+import { ClusterEmitter } from '../src/index.ts'
 import { startNode } from './nodes.ts'
 
 async function start(filtersMax: number) {

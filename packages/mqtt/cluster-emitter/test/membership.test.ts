@@ -3,7 +3,7 @@ import { silentLog as log } from '@base-kv/base'
 import { LiveHub } from '@base-kv/pubsub'
 import { startRpcServer } from '@base-kv/rpc'
 import { until } from '@base-kv/test-kit'
-import { ClusterEmitter } from '../src/internal.ts'
+import { ClusterEmitter } from '../src/index.ts'
 import { startNode } from './nodes.ts'
 
 test('a filter is confirmed after a node has dropped out of the list of nodes and returned', async () => {

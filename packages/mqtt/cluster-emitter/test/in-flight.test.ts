@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { v1 } from '@base-kv/protocol'
 import type { BidiStream } from '@base-kv/rpc'
-import { ClusterEmitter } from '../src/internal.ts'
+import { ClusterEmitter } from '../src/index.ts'
 import { startFakeNode } from './nodes.ts'
 
 test('unacknowledged messages are limited to the deduplication window', async () => {

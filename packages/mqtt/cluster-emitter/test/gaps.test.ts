@@ -1,7 +1,7 @@
 import { expect, jest, test } from '@jest/globals'
 import { v1 } from '@base-kv/protocol'
 import type { BidiStream } from '@base-kv/rpc'
-import { ClusterEmitter } from '../src/internal.ts'
+import { ClusterEmitter } from '../src/index.ts'
 import { startFakeNode, startNode } from './nodes.ts'
 
 test('onGap fires when a node disconnects and when it reconnects', async () => {

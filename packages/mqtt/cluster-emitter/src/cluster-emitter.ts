@@ -20,12 +20,12 @@ import { withOwnBuffers } from './own-buffers.ts'
 type Message = mqemitter.Message
 type Listener = (message: Message, done: () => void) => void
 
-export interface ClusterEmitterOptions<Token extends string | TokenFunction = string> {
+export interface ClusterEmitterOptions {
   /** `host:port` of one or more nodes; the rest are discovered. */
   readonly endpoints: readonly string[]
   readonly tls?: ClientTlsOptions
   /** Bearer token, for a cluster with access control, or a function that returns the current one. */
-  readonly token?: Token
+  readonly token?: string | TokenFunction
   /** Emitters with the same tenant share messages. Default: "mqtt". */
   readonly tenant?: string
   readonly concurrency?: number
@@ -57,20 +57,10 @@ const SWITCH_PAUSE_MS = 500
 /** Time for a node to notice that a process has lost it, and for senders to switch to another relay. */
 const FAILOVER_MS = 15_000
 
-type Answerer = JoinedNodeEvents['asked']
-
-/** Not a member, because the class is a released API and only the broker needs this. */
-const answerers = new WeakMap<ClusterEmitter, Answerer>()
-
-/** Sets the function that answers the nodes' questions about MQTT clients. */
-export function answerQuestions(emitter: ClusterEmitter, answer: Answerer): void {
-  answerers.set(emitter, answer)
-}
-
 /** Relays messages between the processes connected to a cluster, at most once and in each sender's order. */
 export class ClusterEmitter {
   closed = false
-  readonly #options: ClusterEmitterOptions<string | TokenFunction>
+  readonly #options: ClusterEmitterOptions
   readonly #local: mqemitter.MQEmitter
   readonly #sender = randomBytes(16)
   #number = 0
@@ -95,8 +85,9 @@ export class ClusterEmitter {
   readonly #gapListeners: (() => void)[] = []
   // Nodes that have not acknowledged the last heartbeat.
   readonly #heartbeatPending = new WeakSet<JoinedNode>()
+  #answer: JoinedNodeEvents['asked'] = () => null
 
-  constructor(options: ClusterEmitterOptions<string | TokenFunction>) {
+  constructor(options: ClusterEmitterOptions) {
     const { endpoints, tls: _tls, token: _token, tenant: _tenant, ...local } = options
     if (endpoints.length === 0)
       throw new KvError('BadConfig', 'no endpoints given', { hint: 'pass at least one node as host:port' })
@@ -203,6 +194,11 @@ export class ClusterEmitter {
     await Promise.all(open.filter((node) => heartbeat.stopped || !this.#heartbeatPending.has(node)).map(send))
   }
 
+  /** Sets the function that answers the nodes' questions about the clients of the MQTT broker in this process. */
+  answerQuestions(answer: JoinedNodeEvents['asked']): void {
+    this.#answer = answer
+  }
+
   close(done: () => void = () => {}): this {
     this.closed = true
     for (const timer of this.#rejoins.values()) clearTimeout(timer)
@@ -245,7 +241,7 @@ export class ClusterEmitter {
         for (const one of addresses) this.#join(one)
       },
       processesChanged: () => this.#scheduleRelayCheck(),
-      asked: (question) => answerers.get(this)?.(question) ?? null,
+      asked: (question) => this.#answer(question),
       missed: () => this.#reportGap(),
       closed: () => this.#onClosed(node),
     })

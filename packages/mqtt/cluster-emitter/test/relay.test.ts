@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit'
-import { ClusterEmitter } from '../src/internal.ts'
+import { ClusterEmitter } from '../src/index.ts'
 import { startNode } from './nodes.ts'
 
 test('a sender switches to a relay that all processes can reach', async () => {
