@@ -22,7 +22,9 @@ export class ProjectedResources {
 
   constructor(original: Landscape) {
     this.#before = sharesOf(original)
-    const isSaturated = original.stores.some(({ statistics }) => statistics['cpu.usage'] >= ROUND_SETTINGS.merge.busyShare)
+    const isSaturated = original.stores.some(
+      ({ statistics }) => statistics['cpu.usage'] >= ROUND_SETTINGS.merge.busyShare,
+    )
     this.#busyCpuMin = isSaturated ? ROUND_SETTINGS.split.busyShare : 0
     let cpu = 0
     let work = 0
