@@ -1,5 +1,4 @@
 /** An operator changes ranges that have each taken a different number of writes. The bystander makes every kind of call. */
-import { LATEST_LEVEL } from '@base-kv/landscape'
 import { EveryCall } from '../../packages/testing/sim/src/planned/every-call.ts'
 import { Operator } from '../../packages/testing/sim/src/planned/operator.ts'
 import { deposedLeaders, ShortPauses } from '../../packages/testing/sim/src/planned/short-pauses.ts'
@@ -21,12 +20,9 @@ interface Site {
   busyChange(this: void, make: () => Promise<void>, letters?: string): Promise<void>
 }
 
-async function measure(
-  script: (site: Site) => Promise<void>,
-  { nodes = 3, coreShare = 1, level = LATEST_LEVEL } = {},
-): Promise<Measured> {
+async function measure(script: (site: Site) => Promise<void>, { nodes = 3, coreShare = 1 } = {}): Promise<Measured> {
   using _cost = chargeForRequestTables(coreShare)
-  const cluster = await startCluster(nodes, { limits: requestTableOf(TABLE_WRITES) }, level)
+  const cluster = await startCluster(nodes, { limits: requestTableOf(TABLE_WRITES) })
   const load = new EveryCall(cluster, { callers: 2, pauseMs: 100 })
   const [operator, changes] = [new Operator(cluster, load), new Calls()]
   const age = async (letters: string): Promise<void> => {
@@ -95,7 +91,5 @@ export const planned: Case[] = [
   simulated('planned/transfers', () => measure(eachRange(3, 'transfer'))),
   simulated('planned/short-pauses', () => measure(transfersWithPauses)),
   simulated('planned/rolling-restart', () => measure(rollingRestart)),
-  simulated('planned/upgrade', () =>
-    measure(({ operator, change }) => change(() => operator.upgrade()), { level: LATEST_LEVEL - 1 }),
-  ),
+  simulated('planned/upgrade', () => measure(({ operator, change }) => change(() => operator.restartAll()))),
 ]

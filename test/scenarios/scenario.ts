@@ -2,9 +2,8 @@
 import { Calls } from '../../packages/testing/sim/src/scripted/calls.ts'
 import type { NodeCluster, NodeClusterOptions } from '../../packages/testing/sim/src/scripted/node-cluster.ts'
 import { Simulation, sleep } from '../../packages/testing/sim/src/scripted/simulation.ts'
-import { startAtLevel } from '../../packages/testing/sim/src/planned/operator.ts'
+import { startReady } from '../../packages/testing/sim/src/planned/operator.ts'
 import { type SnapshotClient, openClient } from '@base-kv/client/internal'
-import { LATEST_LEVEL } from '@base-kv/landscape'
 import type { Row } from './judge.ts'
 
 export { Calls, sleep }
@@ -23,8 +22,8 @@ export const simulated = (name: string, script: () => Promise<Measured>): Case =
 })
 
 /** Default settings and balancers. The checks after each event are left to the random search. */
-export const startCluster = (nodes = 3, options: NodeClusterOptions = {}, level = LATEST_LEVEL): Promise<NodeCluster> =>
-  startAtLevel(level, nodes, { mayDiverge: true, isSteady: true, ...options })
+export const startCluster = (nodes = 3, options: NodeClusterOptions = {}): Promise<NodeCluster> =>
+  startReady(nodes, { mayDiverge: true, isSteady: true, ...options })
 
 /** A connected client with the default timeouts. */
 export async function connect(cluster: NodeCluster, deps = cluster.clientDeps): Promise<SnapshotClient> {
