@@ -1,6 +1,12 @@
 // @ts-check
 import { existsSync, readFileSync, rmSync } from 'node:fs'
 
+/** @param {string} version */
+function rank(version) {
+  const [major = 0, minor = 0] = version.split('.').map(Number)
+  return 1000 * major + minor
+}
+
 /**
  * Exits unless `engines` in package.json admits this Node.js; npm only warns. The modules that load before this check must
  * also load on older versions.
@@ -10,9 +16,9 @@ import { existsSync, readFileSync, rmSync } from 'node:fs'
 export function refuseUnsupportedNode() {
   /** @type {string} */
   const supported = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')).engines.node
-  const lowest = parseInt(supported.replace('>=', ''))
+  const lowest = supported.replace(/^>=|\.0$/g, '')
   const { node } = process.versions
-  if (parseInt(node) >= lowest) return
+  if (rank(node) >= rank(lowest)) return
   leaveNodeOfEarlierRelease()
   console.error(`error LAUNCH: base-kv does not run on Node.js ${node}; use Node.js ${lowest} or later`)
   process.exit(1)

@@ -27,7 +27,7 @@ function launchOn(version: string, [script = '', ...args]: string[], { hasOwnNod
   return { status, stdout: stdout.trim(), stderr, hasDownloaded: existsSync(at('node_modules')) }
 }
 
-test.each(['26.0.0', '28.1.0'])("a clone runs on the user's Node.js %s", (version) => {
+test.each(['26.15.0', '28.1.0'])("a clone runs on the user's Node.js %s", (version) => {
   expect(launchOn(version, ['scripts/launch.mjs', 'arch'])).toMatchObject({
     status: 0,
     stdout: process.execPath,
@@ -38,11 +38,11 @@ test.each(['26.0.0', '28.1.0'])("a clone runs on the user's Node.js %s", (versio
 test.each([
   ['20.15.0', 'scripts/launch.mjs'],
   ['24.0.0', 'scripts/package/prepare.mjs'],
-  ['25.9.0', 'bin/base-kv.mjs'],
+  ['26.9.0', 'bin/base-kv.mjs'],
 ])('Node.js %s is refused by %s before the download', (version, script) => {
   expect(launchOn(version, [script, 'start'])).toMatchObject({
     status: 1,
-    stderr: `error LAUNCH: base-kv does not run on Node.js ${version}; use Node.js 26 or later\n`,
+    stderr: `error LAUNCH: base-kv does not run on Node.js ${version}; use Node.js 26.15 or later\n`,
     hasDownloaded: false,
   })
 })

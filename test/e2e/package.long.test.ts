@@ -13,7 +13,7 @@ import { compileErrors, RESOLUTIONS, TYPESCRIPT_5 } from '../harness/module-reso
 const { version, engines, devDependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 const TIMEOUT_MS = 600_000
 const lowest = (engines.node as string).replace('>=', '')
-const REFUSAL = `use Node.js ${parseInt(lowest)} or later`
+const REFUSAL = `use Node.js ${lowest.replace(/\.0$/, '')} or later`
 const runtimes = new UserProject()
 const project = new UserProject()
 const installed = join(project.path, 'node_modules/base-kv')

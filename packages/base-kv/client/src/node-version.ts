@@ -1,7 +1,7 @@
 import { KvError } from '@base-kv/base'
 
 /** The same as `engines` in the root package.json. */
-const NODE_MAJOR_MIN = 26
+const [MAJOR_MIN, MINOR_MIN] = [26, 15]
 
 /**
  * Refuses an unsupported Node.js at once, because a caller such as Keyv would hide that its calls fail.
@@ -9,8 +9,9 @@ const NODE_MAJOR_MIN = 26
  */
 export function checkNodeVersion(): void {
   const version = process.versions.node
-  if (Number.parseInt(version) >= NODE_MAJOR_MIN) return
+  const [major = 0, minor = 0] = version.split('.').map(Number)
+  if (major > MAJOR_MIN || (major === MAJOR_MIN && minor >= MINOR_MIN)) return
   throw new KvError('BadConfig', `the client does not support Node.js ${version}`, {
-    hint: `use Node.js ${NODE_MAJOR_MIN} or later`,
+    hint: `use Node.js ${MAJOR_MIN}.${MINOR_MIN} or later`,
   })
 }

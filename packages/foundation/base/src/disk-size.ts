@@ -1,8 +1,6 @@
 /** The part of a `statfs` result that gives a file system's size. */
 interface BlockCounts {
-  readonly bsize: number
-  /** Absent in older releases of Node.js. */
-  readonly frsize?: number
+  readonly frsize: number
   readonly blocks: number
   readonly bavail: number
 }
@@ -14,7 +12,6 @@ export interface DiskSize {
 }
 
 /** Blocks are counted in units of `frsize`. `bsize` is the preferred size of a transfer, and is 256 times larger on Docker Desktop's bind mounts. */
-export function diskSize({ bsize, frsize, blocks, bavail }: BlockCounts): DiskSize {
-  const unitBytes = frsize || bsize
-  return { freeBytes: unitBytes * bavail, totalBytes: unitBytes * blocks }
+export function diskSize({ frsize, blocks, bavail }: BlockCounts): DiskSize {
+  return { freeBytes: frsize * bavail, totalBytes: frsize * blocks }
 }
