@@ -199,12 +199,12 @@ export interface Storage {
    */
   compact(range?: RangeId): Promise<Compacted>
   /** The size of the tables that `compact` has rewritten so far; 0 while no call is in progress. */
-  compactedBytes?(): number
+  compactedBytes(): number
   /** The latest measurement. It is refreshed by `checkSpace`, and automatically before the disk could fill up. */
   readonly space: DiskSpace
   checkSpace(): Promise<DiskSpace>
   /** The bytes per second at which compaction keeps up with writes; Infinity while it has no debt. It takes LevelDB's mutex. */
-  writeLimit?(): number
+  writeLimit(): number
   /** The first write error, once there was one. */
   readonly poison: KvError | null
   /** Flushes what is pending (unless poisoned), closes both databases, unlocks the folder. */

@@ -81,7 +81,7 @@ async function* withinSpace(texts: AsyncIterable<string>, spareBytes: () => numb
 }
 
 async function* linesOf(data: RangeData, range: RangeId, replica: ReplicaId): AsyncGenerator<string> {
-  const hex = (bytes: Uint8Array): string => `hex:${Buffer.from(bytes).toString('hex')}`
+  const hex = (bytes: Uint8Array): string => `hex:${bytes.toHex()}`
   await using view = data.readView()
   yield `# range ${range}, replica ${replica}, applied up to entry ${view.record.applied.index}: key, value\n`
   await using iterator = view.scan('user', { start: null, end: null })

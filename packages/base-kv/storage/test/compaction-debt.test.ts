@@ -154,19 +154,19 @@ withMkfifo(
     )
     try {
       for (let index = 2; index < 10; index++) await append(storage, R1, entry(index, 1, 'x'.repeat(MIB)))
-      await until('the log has flushed its memtables', () => storage.writeLimit?.() === Infinity)
+      await until('the log has flushed its memtables', () => storage.writeLimit() === Infinity)
       const data = storage.data.range(R1)
       for (let i = 0; i < 16; i++) {
         data.put('user', `k${i}`, randomBytes(MIB))
         data.setApplied(data.record.applied)
         await storage.data.flushNow()
       }
-      expect(storage.writeLimit?.()).toBeLessThan(8 * MIB)
+      expect(storage.writeLimit()).toBeLessThan(8 * MIB)
     } finally {
       await readFile(fifo)
       await flushing
     }
-    await until('the limit ends', () => storage.writeLimit?.() === Infinity)
+    await until('the limit ends', () => storage.writeLimit() === Infinity)
     await Promise.all([storage.close(), other.close()])
   },
 )

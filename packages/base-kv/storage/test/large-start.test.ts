@@ -161,7 +161,7 @@ describe('the size sample of a large range', () => {
     write(storage, 0, 1_200)
     await storage.data.flushNow()
     const data = storage.data.range(R1)
-    data.completeSample!(data.sample)
+    data.completeSample(data.sample)
     const crash = async () => {
       await storage.data.flushNow()
       losePower(disks)
@@ -207,7 +207,7 @@ describe('the size sample of a large range', () => {
     const restarted = await crash()
     expect(sizeOf(restarted)).toEqual({ ...installed, isPrecise: true })
     await restarted.destroyReplica(R1, newReplica().replica)
-    await restarted.data.probe!()
+    await restarted.data.probe()
     await restarted.close()
     expect(await memoryEngine(disks.data).approximateSize(dataKeys.samples.start, dataKeys.samples.end)).toBe(0)
   })

@@ -131,12 +131,12 @@ test('a requested compaction reports its progress until it ends', async () => {
   const reported: (number | undefined)[] = []
   // The size is measured before the first step and after the last.
   using _sizes = jest.spyOn(LevelEngine.prototype, 'approximateSize').mockImplementation(async () => {
-    return reported.push(storage.compactedBytes?.())
+    return reported.push(storage.compactedBytes())
   })
   await storage.compact()
   expect(reported[0]).toBe(0)
   expect(reported.at(-1)).toBeGreaterThan(TOTAL)
-  expect(storage.compactedBytes?.()).toBe(0)
+  expect(storage.compactedBytes()).toBe(0)
   await storage.close()
 })
 

@@ -7,7 +7,7 @@ import { assert } from './assert.ts'
 const KIB = 1024
 const MIB = 1024 * KIB
 
-const current = {
+export const limits = {
   /** A user key. */
   keyBytesMax: 16 * KIB,
   /** A user value, default and ceiling: gRPC clients refuse replies over 4 MiB. */
@@ -120,16 +120,6 @@ const current = {
   diskFreeBytesMin: 256 * MIB,
   /** Writes are rejected while less than this percentage of the disk is free. */
   diskFreePercentMin: 5,
-} as const
-
-export const limits = {
-  ...current,
-  /** @deprecated Use `entryBytesSoft`. */
-  entryBytesMuch: current.entryBytesSoft,
-  /** @deprecated Use `entryCommandsSoft`. */
-  entryCommandsMuch: current.entryCommandsSoft,
-  /** @deprecated Use `raftFrameBytesSoft`. */
-  raftFrameBytesMuch: current.raftFrameBytesSoft,
 } as const
 
 /** Times from which other packages derive their own. */

@@ -58,7 +58,7 @@ export async function fuzz(target: FuzzTarget): Promise<FuzzFindings> {
   for (let number = 0; number < inputs; number++) {
     const bytes = mutate(samples, random)
     const problem = (what: string, cause?: unknown): Error =>
-      new Error(`${name}: input ${number} of seed ${seed} ${what}: ${Buffer.from(bytes).toString('base64')}`, { cause })
+      new Error(`${name}: input ${number} of seed ${seed} ${what}: ${bytes.toBase64()}`, { cause })
     const before = allocated()
     const atMs = cpuMs()
     let made: unknown

@@ -42,11 +42,11 @@ export interface RangeData {
   /** Sample of user keys; follows writes, splits and merges. A scan must complete it if it was too small to be saved. */
   sample: SizeSample
   /** Makes this the range's sample, once every pair has been offered to it. */
-  completeSample?(sample: SizeSample): void
-  /** Follows snapshots, splits and merges. Absent means unknown. */
-  readonly provenance?: Provenance
+  completeSample(sample: SizeSample): void
+  /** Follows snapshots, splits and merges. */
+  readonly provenance: Provenance
   /** Call it between two apply steps. It is durable with the next flush. */
-  setProvenance?(provenance: Provenance): void
+  setProvenance(provenance: Provenance): void
   readonly range: RangeId
   /** Includes unflushed changes. */
   readonly record: RangeRecord
@@ -104,12 +104,8 @@ export interface RangeView extends AsyncDisposable {
   readonly memtables?: readonly { readonly bytes: number }[]
   readonly undoLog?: { readonly bytes: number } | undefined
   get(space: KeySpace, key: Key): Uint8Array | undefined
-  /**
-   * The values of user keys, in their order. While reads are slow, they are read on the thread pool.
-   * Absent in a view that a program gives to a released service; the function `getMany` accepts both.
-   * @internal
-   */
-  getMany?(keys: readonly Key[]): Values | Promise<Values>
+  /** The values of user keys, in their order. While reads are slow, they are read on the thread pool. */
+  getMany(keys: readonly Key[]): Values | Promise<Values>
   /** Pages in key order; `start` inclusive, `end` exclusive, null for the boundary's own. */
   scan(space: KeySpace, options: ScanOptions): RangeIterator
   close(): Promise<void>
@@ -180,11 +176,11 @@ export interface DataStore {
   /** Everything put so far is durable when resolved. */
   flushNow(): Promise<void>
   /** Syncs a batch that changes no data, to test the database. */
-  probe?(): Promise<void>
+  probe(): Promise<void>
   /** Called after each flush, when the log may be compacted up to `flushedApplied`. */
   onFlushed: (() => void) | null
   /** Monotonic time since which a flush is in flight, or null. */
-  readonly busySinceMs?: number | null
+  readonly busySinceMs: number | null
   /** Backpressure: false while limits.flushBytesMax are waiting for a flush. */
   readonly hasRoom: boolean
   whenRoom(): Promise<void>

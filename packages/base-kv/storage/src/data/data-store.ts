@@ -373,11 +373,7 @@ export class BufferedDataStore implements DataStore {
     const use = new Map<number, Boundary[]>()
     for (const { stored } of this.#ranges.values()) {
       use.set(stored.localSlot, [wholeKeySpace])
-      for (const { slot, boundary } of stored.segments) {
-        const used = use.get(slot)
-        if (used === undefined) use.set(slot, [boundary])
-        else used.push(boundary)
-      }
+      for (const { slot, boundary } of stored.segments) use.getOrInsertComputed(slot, () => []).push(boundary)
     }
     for (const slot of this.#loads.slots) use.set(slot, [wholeKeySpace])
     return use

@@ -7,7 +7,7 @@ import { type StoreId, storeIdFromBytes, storeIdToBytes } from '@base-kv/base'
 
 export type Provenance = readonly StoreId[]
 
-/** The replica may be a copy of any other. Releases up to 0.4.0 neither keep nor send a provenance. */
+/** The replica may be a copy of any other. A record that a release up to 0.4.0 wrote has no provenance. */
 export const unknownProvenance: Provenance = []
 
 /** Keeps the range record small if no consistency check passes for a long time. */

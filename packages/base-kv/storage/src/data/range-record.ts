@@ -26,7 +26,7 @@ export function encodeRange(key: Uint8Array, stored: StoredRange): Uint8Array {
     writer.u64(slot)
     writeBoundary(writer, boundary)
   }
-  // Earlier releases ignore what follows the state, and drop it when they write the record.
+  // A record that a release up to 0.4.0 wrote ends with the state.
   return encodeRecord(VERSION, key, writer.bytes(record.state).bytes(encodeProvenance(provenance)).take())
 }
 

@@ -2,8 +2,8 @@
  * Keeps the size samples of large ranges in the `data` database, so that a start need not scan them.
  *
  * A flush writes the buckets of a sample that have changed, and a header that names the range record of the same batch. The
- * sample may be newer than that record, which is harmless because the entries in between are applied again. Earlier
- * releases ignore these keys. Their writes advance the record alone, so the header no longer matches and the sample is dropped.
+ * sample may be newer than that record, which is harmless because the entries in between are applied again. A release
+ * without samples may have advanced the record alone. The header then no longer matches, and the sample is dropped.
  */
 import { type Boundary, KvError, type RangeId, rangeIdFromBytes, sameBoundary } from '@base-kv/base'
 import { ByteWriter, decodeRecord, encodeRecord } from '../byte-codec.ts'
@@ -72,9 +72,7 @@ export function decodeSamples(pairs: readonly Pair[], ranges: ReadonlyMap<RangeI
   const records = new Map<RangeId, Uint8Array[]>()
   for (const [key, value] of pairs) {
     const range = rangeIdFromBytes(key, 1)
-    const parts = records.get(range) ?? []
-    parts[key.at(-1) as number] = value
-    records.set(range, parts)
+    records.getOrInsertComputed(range, () => [])[key.at(-1) as number] = value
   }
   return new Map([...records].map(([range, parts]) => [range, decodeSample(range, parts, ranges.get(range))]))
 }

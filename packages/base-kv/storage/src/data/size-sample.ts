@@ -28,10 +28,7 @@ export class SizeSample {
   /** One bit for each bucket that has changed since `takeChangedBuckets`. */
   #changed = ALL_BUCKETS
 
-  /**
-   * A complete sample from its stored buckets.
-   * @internal
-   */
+  /** A complete sample from its stored buckets. */
   static restore(thresholdBytes: number, sizes: Iterable<readonly [string, number]>): SizeSample {
     const sample = new SizeSample()
     sample.isComplete = true
@@ -41,7 +38,6 @@ export class SizeSample {
     return sample
   }
 
-  /** @internal */
   get thresholdBytes(): number {
     return this.#thresholdBytes
   }
@@ -104,10 +100,7 @@ export class SizeSample {
     return merged
   }
 
-  /**
-   * The pairs of each bucket that has changed since the last call.
-   * @internal
-   */
+  /** The pairs of each bucket that has changed since the last call. */
   takeChangedBuckets(): Map<number, [key: string, size: number][]> {
     const buckets = new Map<number, [string, number][]>()
     for (let bucket = 0; bucket < SAMPLE_BUCKETS; bucket++) if (this.#changed & (1 << bucket)) buckets.set(bucket, [])

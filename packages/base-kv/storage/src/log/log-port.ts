@@ -29,7 +29,7 @@ export interface LogStore {
   /** Bytes of the entries that the log of this range holds (payload and about 50 bytes each). */
   bytes(range: RangeId): number
   /** The same for the entries after `index`. */
-  bytesAfter?(range: RangeId, index: number): number
+  bytesAfter(range: RangeId, index: number): number
   /**
    * Discards entries up to `point.index`, which must be flushed (`DataStore.flushedApplied`). The point is durable with
    * the next batch, and the entries are then deleted incrementally.
@@ -38,9 +38,9 @@ export interface LogStore {
   /** Monotonic time since which a synced write is in flight, or null: `RaftMachine.diskBusySince`. */
   readonly busySinceMs: number | null
   /** Duration of the newest completed sync, and of the one before it. */
-  readonly recentSyncsMs?: readonly [last: number, previous: number]
+  readonly recentSyncsMs: readonly [last: number, previous: number]
   /** Syncs a record that changes nothing, to test the disk. */
-  probe?(): Promise<void>
+  probe(): Promise<void>
   /**
    * Called when the disk is free, just before a batch is started, so that queued commands can be proposed and join it.
    * Also called after a sync if nothing is queued.
