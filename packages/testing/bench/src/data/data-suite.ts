@@ -1,4 +1,4 @@
-/** The suite `data`: what revisions, cross-range transactions, snapshots, watches, locks and counters cost, as ratios within one run. */
+/** The suite `data`: what cross-range transactions, snapshots, watches, locks and counters cost, as ratios within one run. */
 import { type SnapshotClient, openClient } from '@base-kv/client/internal'
 import { startEtcd } from '../etcd-cluster.ts'
 import { fill, runLoad } from '../load/generator.ts'
