@@ -49,8 +49,6 @@ export interface BenchOptions {
   readonly fill?: { readonly gigabytes: number; readonly nodes: number }
   /** Of the suite `disk`: the nodes of each system, and the memory limit of each node. The soak reads only the limit. */
   readonly disk?: { readonly nodes: number; readonly limitMib: number }
-  /** `--two-ranges` was given. The suites read `rangeCounts`. */
-  readonly twoRanges?: true
   /** Idle ranges of the suite `ranges`. */
   readonly ranges: number
   /** Routes, retained messages and queues of the suite `services`. */
@@ -81,19 +79,6 @@ const SOAK_SECONDS_ALLOWED = { min: 60, max: 604_800 } as const
 const CPU_CAP_PERCENT = { default: '20', min: 5, max: 100 } as const
 /** The minimum is the smallest limit that a node supports. */
 export const MEMORY_LIMIT_MIB = { default: 512, min: 256, max: 65_536 } as const
-
-type Defaulted = 'rangeCounts' | 'workloads' | 'capCores' | 'warmUpSeconds'
-
-/** What a program may pass to `runBench`. `twoRanges` is short for range counts of 1 and 2. */
-export type GivenOptions = Omit<BenchOptions, Defaulted> & Partial<Pick<BenchOptions, Defaulted>>
-
-export const withDefaults = ({ twoRanges, ...given }: GivenOptions): BenchOptions => ({
-  rangeCounts: twoRanges ? [1, 2] : [1],
-  workloads: workloadsOf([]),
-  capCores: Number(CPU_CAP_PERCENT.default) / 100,
-  warmUpSeconds: WARM_UP_SECONDS,
-  ...given,
-})
 
 export const rangesParts = ['reshape', 'idle', 'spread', 'restart'] as const
 export type RangesPart = (typeof rangesParts)[number]
@@ -255,7 +240,6 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
     }),
     ...(grownNodes && { grownNodes }),
     ...(capsProcess && { capsProcess }),
-    ...(twoRanges && { twoRanges }),
     ...(values.case && { mqttCases: mqttCasesOf(values.case) }),
     ...(values.sessions !== undefined && { sessions: wholeNumber('--sessions', values.sessions, 50_000) }),
     ...(values.baseline !== undefined && { baseline: resolve(values.baseline) }),

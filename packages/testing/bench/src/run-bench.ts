@@ -9,7 +9,7 @@ import { DEFAULT_KEYS } from './load/data-set.ts'
 import type { Machine } from './machine.ts'
 import { fillAndWarmUp, measurePoint, type Subject } from './measure.ts'
 import { measureMemory } from './memory-suite.ts'
-import { type BenchOptions, type GivenOptions, type Side, withDefaults } from './options.ts'
+import { type BenchOptions, type Side } from './options.ts'
 import { type OurSystem, startOurs } from './our-cluster.ts'
 import { anonymousBytes, peakRssBytes } from './process-stat.ts'
 import { ourLabel } from './report.ts'
@@ -44,8 +44,7 @@ export interface BenchDeps {
 }
 
 /** @throws KvError */
-export async function runBench(given: GivenOptions, deps: BenchDeps): Promise<Results> {
-  const options = withDefaults(given)
+export async function runBench(options: BenchOptions, deps: BenchDeps): Promise<Results> {
   if (options.suites.includes('admin')) toolVersion('h2load', 'nghttp2-client')
   const sides = withoutMissingEtcd(options.sides, deps.say)
   await using run = beginRun(deps.signal)

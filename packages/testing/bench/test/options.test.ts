@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import { KvError } from '@base-kv/base'
-import { parseOptions, withDefaults } from '../src/options.ts'
+import { parseOptions } from '../src/options.ts'
 
 describe('the command line', () => {
   test('without options: both sides, everything but memory', () => {
@@ -55,7 +55,6 @@ describe('the command line', () => {
     expect(parseOptions(['--suite', 'overload'])).toMatchObject({ sides: ['ours'], output: 'bench/overload.json' })
     expect(parseOptions(['--suite', 'put'])).toMatchObject({ output: 'bench/latest.json' })
     expect(parseOptions(['--two-ranges'])).toMatchObject({
-      twoRanges: true,
       rangeCounts: [1, 2],
       output: 'bench/two-ranges.json',
     })
@@ -143,11 +142,4 @@ describe('the command line', () => {
     expect(refusal).toBeInstanceOf(KvError)
     expect(refusal).toMatchObject({ code: 'BadRequest', message: expect.stringMatching(message) })
   })
-})
-
-test('a program may leave out the options that 0.1.0 did not have', () => {
-  const given = { sides: [], suites: [], seconds: 1, rounds: 1, output: '', ranges: 1, entries: 1, parts: [] }
-  expect(withDefaults(given).rangeCounts).toEqual([1])
-  expect(withDefaults({ ...given, twoRanges: true }).rangeCounts).toEqual([1, 2])
-  expect(withDefaults({ ...given, rangeCounts: [1, 4] }).rangeCounts).toEqual([1, 4])
 })
