@@ -10,7 +10,7 @@ import { makeDirectoryDurably } from './durable-file.ts'
 import { EngineStorage, type Disk, type Engines } from './engine-storage.ts'
 import { lockFolder } from './folder-lock.ts'
 import { Quarantine } from './quarantine.ts'
-import { newIdentity, OPENING_LEVEL, readIdentity, REPAIRED_FORMAT, writeIdentity } from './identity.ts'
+import { newIdentity, OPENING_LEVEL, readIdentity, REPAIRED_FORMAT, withLevel, writeIdentity } from './identity.ts'
 import { importJournal } from './journal/import-journal.ts'
 import { type LevelEngine, openLevelDatabase } from './level-engine.ts'
 import { isLevelCorruption } from './level/level-error.ts'
@@ -54,13 +54,15 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
     const files = { directory, isNew: known === undefined }
     const { corruption, hasSkippedTables } = await verifyAtStart(files, options, { scrub, progress })
     if ((known?.formatVersion ?? 0) < REPAIRED_FORMAT) await repairKeyOrders(directory, deps)
+    const found = known ?? {
+      ...newIdentity(options.cluster, deps.clock),
+      ...(options.storeId && { store: options.storeId }),
+    }
+    const identity = (found.level ?? 1) < OPENING_LEVEL ? withLevel(found, OPENING_LEVEL) : found
     let isOnRecord = corruption.length > 0
     const disk: Disk = {
-      identity: known ?? {
-        ...newIdentity(options.cluster, deps.clock),
-        ...(options.storeId && { store: options.storeId }),
-      },
-      saveIdentity: (identity) => writeIdentity(directory, identity),
+      identity,
+      saveIdentity: (changed) => writeIdentity(directory, changed),
       isNew: known === undefined,
       space,
       keepAside: (data, replica) => quarantine.keep(data, replica),
@@ -96,8 +98,8 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
     storage = opened.storage
     await space.start()
     await quarantine.start()
-    // This writes a new store's identity too. It must follow the repair of the key order, which the new format skips.
-    await storage.enableLevel(OPENING_LEVEL)
+    // This must follow the repair of the key order, which the new format skips.
+    if (identity !== known) await writeIdentity(directory, identity)
     if (isOnRecord) await clearCorruptionRecord(directory)
     maintenance = startMaintenance(opened, { space, scrub, hasSkippedTables }, options, deps)
     return storage
