@@ -1,5 +1,10 @@
 /** CRC-32C (Castagnoli) as LevelDB's files use it. */
-import { checksum } from './native-or-portable.ts'
+import { crc32c as checksum } from 'node:zlib'
+
+// @types/node does not declare it yet.
+declare module 'node:zlib' {
+  function crc32c(data: Uint8Array): number
+}
 
 /** The checksum of bytes[from, to). */
 export function crc32c(bytes: Uint8Array, from: number, to: number): number {

@@ -4,11 +4,14 @@
  * Layout: blocks, each followed by a type byte and a masked CRC-32C; the last 48 bytes name the meta index block and the
  * index block and end with a magic number. The index block names every data block.
  */
+import { createRequire } from 'node:module'
 import { asBuffer } from '../byte-codec.ts'
 import type { Pair } from '../engine.ts'
 import { crc32c, unmask } from './crc32c.ts'
-import { uncompressSnappy } from './native-or-portable.ts'
 import { VarintReader } from './varint.ts'
+
+// The library has no type declarations. `uncompress` throws for a block that is not valid Snappy.
+const snappy = createRequire(import.meta.url)('snappyjs') as { uncompress(block: Buffer): Buffer }
 
 export const FOOTER = 48
 export const TRAILER = 5
@@ -80,7 +83,7 @@ export function readEntries(stored: Buffer): Pair[] | undefined {
 
 function uncompress(block: Buffer): Buffer | undefined {
   try {
-    return uncompressSnappy(block)
+    return snappy.uncompress(block)
   } catch {
     return undefined
   }

@@ -17,7 +17,7 @@ const PATTERNS: readonly (readonly [layer: string, url: RegExp])[] = [
   ['store', /\/base-kv\/store\/dist\//],
   ['raft', /\/base-kv\/raft\/dist\//],
   ['range', /\/base-kv\/range\/dist\//],
-  ['storage', /\/base-kv\/storage\/dist\/|\/node_modules\/@node-rs\//],
+  ['storage', /\/base-kv\/storage\/dist\//],
   ['level', /\/node_modules\/[\w-]*level[\w-]*\//],
   ['kv-store', /\/services\/kv-store\//],
   [CORE, /^node:/],
