@@ -1,11 +1,10 @@
 import { once } from 'node:events'
 import { expect, test } from '@jest/globals'
-import { withResolvers } from '@base-kv/base'
 import type { SnapshotClient } from '@base-kv/client/internal'
 import { startTestServer } from './test-server.ts'
 
 test('deleting a prefix stops when its caller disconnects', async () => {
-  const started = withResolvers<AbortSignal>()
+  const started = Promise.withResolvers<AbortSignal>()
   const client: Partial<SnapshotClient> = {
     async deleteRange(_span, options) {
       started.resolve(options!.signal!)

@@ -2,7 +2,6 @@
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
-import { withResolvers } from '@base-kv/base'
 import type { SnapshotClient } from '@base-kv/client/internal'
 import { until } from '@base-kv/test-kit'
 import type { AdminServer, KeyTraffic } from '../src/index.ts'
@@ -56,7 +55,7 @@ test.each([`content-length: ${3 * MIB}`, 'transfer-encoding: chunked'])(
 )
 
 test('bodies that have arrived exclude large requests only, until their responses', async () => {
-  const { promise, resolve } = withResolvers<void>()
+  const { promise, resolve } = Promise.withResolvers<void>()
   gate = promise
   const first = send(chunked(3 * MIB))
   await until('the write starts', () => started.length === 1)
@@ -69,7 +68,7 @@ test('bodies that have arrived exclude large requests only, until their response
 })
 
 test('reads of a large value leave the client for small requests to others', async () => {
-  const { promise, resolve } = withResolvers<void>()
+  const { promise, resolve } = Promise.withResolvers<void>()
   gate = promise
   const get = async (bytes: number) => (await fetch(`http://${server.address}/kv/${bytes}`)).arrayBuffer()
   const burst = [get(MIB), get(MIB), get(MIB)]
@@ -88,7 +87,7 @@ test('a chunked body over the limit is refused, and its connection stays usable'
 })
 
 test('pipelined requests run one at a time, and their number is limited', async () => {
-  const { promise, resolve } = withResolvers<void>()
+  const { promise, resolve } = Promise.withResolvers<void>()
   gate = promise
   const { statuses } = send(chunked(1).repeat(130))
   await until('the first write starts', () => started.length > 0)

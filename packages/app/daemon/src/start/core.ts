@@ -1,6 +1,5 @@
 /** The components that the stores depend on. They are idle until later phases start them. */
 import { join } from 'node:path'
-import { withResolvers } from '@base-kv/base'
 import { realClock, realLoopBusyMs, realProcessCpuMs, realTimers } from '@base-kv/config'
 import { type Eviction, MEMBERS_FILE, NodeIdentity } from '@base-kv/identity'
 import { KvRuntime } from '@base-kv/kv-store'
@@ -40,7 +39,7 @@ export function createCore(node: NodeContext, cluster: () => ClusterHooks | null
   const stores = new Map<string, Store>()
   const changed = (): void => cluster()?.routesChanged()
   const bootstrapsAlone = config.bootstrap.expect === 1
-  const eviction = withResolvers<Eviction>()
+  const eviction = Promise.withResolvers<Eviction>()
   const identity = new NodeIdentity(
     {
       host,

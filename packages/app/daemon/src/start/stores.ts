@@ -1,6 +1,6 @@
 /** Opens the data directory: the storage and the store of each service, and the member list. */
 import { join } from 'node:path'
-import { limits, withResolvers } from '@base-kv/base'
+import { limits } from '@base-kv/base'
 import { realClock, realLoopBusyMs, realLoopCpuMs, realRandom, realTimers } from '@base-kv/config'
 import { Backlogs, type DroppedMessages } from '@base-kv/inbox-store'
 import type { Overlay } from '@base-kv/overlay'
@@ -73,7 +73,7 @@ export async function openStores(node: NodeContext, core: Core, overlay: () => O
 
   await claimDataDir(io.keptFile(join(config.dataDir, OWNER_FILE)), config.node.name)
   await identity.start()
-  const outcome = withResolvers<EvictionOutcome>()
+  const outcome = Promise.withResolvers<EvictionOutcome>()
   stopSteps.add('member list', async () => {
     await identity.close()
     if (identity.eviction) outcome.resolve(await settleEviction(identity.eviction, { identity, stores, storages }))

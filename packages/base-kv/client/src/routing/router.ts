@@ -4,7 +4,7 @@
  *
  * The deadline of an operation applies in each `OperationState`.
  */
-import { formatSize, isRetryableIfIdempotent, KvError, limits, type Random, withResolvers } from '@base-kv/base'
+import { formatSize, isRetryableIfIdempotent, KvError, limits, type Random } from '@base-kv/base'
 import type { Route } from '@base-kv/landscape'
 import { v1 } from '@base-kv/protocol'
 import { cancelled, cancelledWrite, onAbort } from '../abort.ts'
@@ -184,7 +184,7 @@ export class Router implements NodeOwner, OperationOwner {
   whileLeading<T>(node: Node, key: Uint8Array | null, reply: Promise<T>): Promise<T> {
     if (this.#isClosed) return reply
     const search = this.#searchAt(node)
-    const { promise, resolve, reject } = withResolvers<T>()
+    const { promise, resolve, reject } = Promise.withResolvers<T>()
     const call: LeaderCall = { key, sinceMs: this.nowMs, abandon: () => reject(deposedError('TryLater', node)) }
     const late = new CallAlarm(() => search.start())
     search.calls.add(call)

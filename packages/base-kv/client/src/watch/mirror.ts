@@ -1,14 +1,5 @@
 /** A local copy of a span that follows a watch, and changes only by whole batches and transactions. */
-import {
-  type Boundary,
-  compareKeys,
-  contains,
-  keyAfter,
-  KvError,
-  sameBytes,
-  toKvError,
-  withResolvers,
-} from '@base-kv/base'
+import { type Boundary, compareKeys, contains, keyAfter, KvError, sameBytes, toKvError } from '@base-kv/base'
 import { checkCallOptions, checkFields, toBytes, wrongType } from '../arguments/check-arguments.ts'
 import type { Entry } from '../keys/entry.ts'
 import type { Bytes } from '../options.ts'
@@ -94,7 +85,7 @@ class WatchMirror implements Mirror {
   readonly #onChange: MirrorOptions['onChange']
   readonly #open: () => Watch
   readonly #status: StatusReporter
-  readonly #loaded = withResolvers()
+  readonly #loaded = Promise.withResolvers<void>()
   #entries: Map<string, Entry> | null = null
   #watch: Watch
   /** The entries are not those of the current watch yet. */

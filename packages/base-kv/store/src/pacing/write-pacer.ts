@@ -7,7 +7,7 @@
  *
  * Whatever the debt, a large write also waits while its range has a full window of unanswered writes.
  */
-import { KvError, type StoreId, withResolvers } from '@base-kv/base'
+import { KvError, type StoreId } from '@base-kv/base'
 import { impairmentLimits, storeLabel } from '@base-kv/landscape'
 import { type Config, configVoters, type Entry } from '@base-kv/raft'
 import type { Range } from '@base-kv/range'
@@ -144,7 +144,7 @@ export class WritePacer {
    * @throws KvError TryLater
    */
   async admitSnapshot(bytes: number): Promise<void> {
-    const { promise, resolve } = withResolvers<KvError | null>()
+    const { promise, resolve } = Promise.withResolvers<KvError | null>()
     const refusal = this.#add(SNAPSHOTS, null, { bytes, timeoutMs: Infinity, proceed: resolve }) ? await promise : null
     if (refusal) throw refusal
   }

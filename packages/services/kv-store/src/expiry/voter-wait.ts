@@ -1,5 +1,5 @@
 /** The bounded wait of reads for something that a replica must ask its range's voters before it can report a TTL. */
-import { type Timers, withResolvers } from '@base-kv/base'
+import { type Timers } from '@base-kv/base'
 
 const WAIT_MAX_MS = 600
 /** A node that has just started connects to its peers during the wait. */
@@ -23,7 +23,7 @@ export class VoterWait {
   join(isStale: boolean): Promise<void> | null {
     if (isStale && this.hasTimedOut) return null
     if (this.#wait) return this.#wait.promise
-    const { promise } = (this.#wait = withResolvers<void>())
+    const { promise } = (this.#wait = Promise.withResolvers<void>())
     this.#retry(WAIT_MAX_MS)
     return promise
   }

@@ -2,7 +2,7 @@
  * Corrects the TTLs in the reply to a transaction. Apply must be deterministic, so it can only subtract the logged time
  * from the stored deadline, whereas keys expire by timers and the voters' clocks. Ordinary gets report those.
  */
-import { type Timers, withResolvers } from '@base-kv/base'
+import { type Timers } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { Deadline, Gateway, GatewayReply, GatewayRequest } from '@base-kv/server'
 import { keyBytes } from '@base-kv/storage'
@@ -48,7 +48,7 @@ export function correctingTtls(
       expiring.filter((key) => !written.has(key)),
       v1.Consistency.LINEARIZABLE,
     )
-    const timeout = withResolvers<null>()
+    const timeout = Promise.withResolvers<null>()
     const waitMs = Math.min(WAIT_MAX_MS, (request.deadline?.remainingMs() ?? Number.POSITIVE_INFINITY) / 2)
     const cancel = timers.after(Math.max(0, waitMs), () => timeout.resolve(null))
     const corrections = txn.gets.map(async (key, index) => {

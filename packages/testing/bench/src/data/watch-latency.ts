@@ -1,5 +1,5 @@
 /** Time from sending a put to its arrival at each watcher. Both systems get one gRPC stream per watcher, on the leader. */
-import { keyAfter, withResolvers } from '@base-kv/base'
+import { keyAfter } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { openChannel, type RpcChannel } from '@base-kv/rpc'
 import { percentile } from '../statistics.ts'
@@ -15,12 +15,12 @@ const WARM_UP_MS = 1_000
 export async function watchLatency(system: System, keys: number, seconds: number): Promise<number> {
   const channel = openChannel(new URL((await system.leader()).url).host, {})
   const keyOf = (number: number) => Buffer.from(`watched/${keys}/${number % keys}`)
-  const failed = withResolvers<never>()
+  const failed = Promise.withResolvers<never>()
   const latencies: number[] = []
   let onMessage: (message: Buffer) => void = () => {}
   try {
     const established = Array.from({ length: WATCHERS }, (_, number) => {
-      const first = withResolvers<void>()
+      const first = Promise.withResolvers<void>()
       const take = (message: Buffer) => {
         first.resolve()
         onMessage(message)
@@ -32,7 +32,7 @@ export async function watchLatency(system: System, keys: number, seconds: number
     const fromMs = performance.now() + WARM_UP_MS
     for (let number = 0; performance.now() < fromMs + seconds * 1_000; number++) {
       const value = Buffer.from(`<event ${number}>`)
-      const delivered = withResolvers<void>()
+      const delivered = Promise.withResolvers<void>()
       const sentMs = performance.now()
       let left = WATCHERS / keys
       onMessage = (message) => {
