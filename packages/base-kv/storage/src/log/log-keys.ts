@@ -45,10 +45,6 @@ export function entryKey(logId: number, index: number, key: Buffer = Buffer.allo
   return key
 }
 
-export function isEntryKey(key: Uint8Array): boolean {
-  return key[0] === ENTRY
-}
-
 export function readEntryKey(key: Buffer): { readonly logId: number; readonly index: number } {
   return { logId: readU64(key, 1), index: readU64(key, 9) }
 }
