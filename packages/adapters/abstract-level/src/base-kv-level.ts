@@ -125,7 +125,7 @@ export class BaseKvLevel<KDefault = string, VDefault = string> extends AbstractL
       await this.#client.batch(ops)
     } catch (thrown) {
       const error = toKvError(thrown)
-      throw error.reason === 'batchTooLarge' || error.reason === 'spansRanges' ? withNonAtomicHint(error) : error
+      throw error.reason === 'batchTooLarge' ? withNonAtomicHint(error) : error
     }
   }
 

@@ -1,10 +1,7 @@
 /** Text form of keys and values: UTF-8, or binary data with a `hex:` or `base64:` prefix. */
 import { KvError, plainText } from '@base-kv/base'
 
-/**
- * @internal
- * @throws KvError BadRequest
- */
+/** @throws KvError BadRequest */
 export function parseBytes(text: string): Uint8Array {
   if (text.startsWith('hex:')) {
     const hex = text.slice(4)

@@ -18,17 +18,18 @@ import { deleteRange, type DeleteRangeOptions, type DeleteSpan } from './keys/de
 import { type Election, type ElectionOptions, openElection } from './locks/election.ts'
 import { decodeEntry, type Entry, type KeyAt } from './keys/entry.ts'
 import { encodeBatch, encodeCompareAndSet } from './keys/expiring-writes.ts'
-import { decodeIncrement, explainOldNode, type IncrementOptions, incrementRequest } from './keys/increment.ts'
+import { decodeIncrement, type IncrementOptions, incrementRequest } from './keys/increment.ts'
 import {
   grantLease,
   type Lease,
+  type LeaseDeps,
   type LeaseOptions,
   type Lock,
   type LockOptions,
   renew,
   tryLock,
 } from './locks/lease.ts'
-import { lock, type LockQueueDeps, type WaitOptions } from './locks/lock-queue.ts'
+import { lock, type WaitOptions } from './locks/lock-queue.ts'
 import {
   type ChangeReplicasOptions,
   changeReplicas,
@@ -85,7 +86,6 @@ import type { SpanTx } from './transactions/tx.ts'
 import {
   type AnyTransaction,
   encodeTxn,
-  explainRefusal,
   lifetimeIn,
   type PutOptions,
   type RenewOptions,
@@ -110,7 +110,7 @@ class ClusterClient implements SnapshotClient {
   readonly #settings: Settings
   readonly #router: Router
   readonly #closing = new AbortController()
-  readonly #deps: LockQueueDeps
+  readonly #deps: LeaseDeps
 
   constructor(settings: Settings, deps: ClientDeps) {
     this.#settings = settings
@@ -122,7 +122,6 @@ class ClusterClient implements SnapshotClient {
       timeoutMs: settings.timeoutMs,
       txn: (transaction, options, encoding) => this.#txn(transaction, options, encoding),
       send: (request, call) => this.#call(() => request, ownBytes, call),
-      watch: (span, options) => this.watch(span, options),
       clock,
       timers,
       random,
@@ -174,7 +173,7 @@ class ClusterClient implements SnapshotClient {
 
   increment(key: Bytes, delta = 1, options?: IncrementOptions): Promise<number> {
     const request = (): Request => incrementRequest(key, delta, options)
-    return this.#call(request, decodeIncrement, options, INCREMENT_OPTIONS).catch(explainOldNode)
+    return this.#call(request, decodeIncrement, options, INCREMENT_OPTIONS)
   }
 
   async getEntry(key: Bytes, options?: ReadOptions): Promise<Entry | undefined> {
@@ -345,10 +344,8 @@ class ClusterClient implements SnapshotClient {
     return new Promise((resolve) => {
       // A request that is wrong throws, which rejects.
       const { timeoutMs = this.#settings.timeoutMs, signal } = coerceCallOptions(options, rules)
-      const sent = request()
-      const fail = (error: KvError): void =>
-        resolve(rejectionWithCallers(sent.feature ? explainRefusal(sent, error) : error))
-      this.#router.begin(sent, timeoutMs, (reply) => resolve(decode(reply)), fail, signal)
+      const fail = (error: KvError): void => resolve(rejectionWithCallers(error))
+      this.#router.begin(request(), timeoutMs, (reply) => resolve(decode(reply)), fail, signal)
     })
   }
 }

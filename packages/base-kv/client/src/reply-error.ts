@@ -1,4 +1,4 @@
-import { KvError, type KvErrorCode, needsUpgrade, receivedReason } from '@base-kv/base'
+import { type ErrorReason, KvError, type KvErrorCode } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 
 const codes: Readonly<Record<number, KvErrorCode>> = {
@@ -16,13 +16,11 @@ const codes: Readonly<Record<number, KvErrorCode>> = {
 }
 
 /** The error in a reply. An unknown code from a newer node proves nothing, so the outcome is unknown. */
-export function errorOf({ code, message, hint, reason: sent }: v1.PipelineResult.$Properties): KvError {
-  const reason = receivedReason(sent, message ?? '')
-  if (reason === 'unknownOperation') return needsUpgrade('transactions, TTLs and locks')
+export function errorOf({ code, message, hint, reason }: v1.PipelineResult.$Properties): KvError {
   // Only the node checks these limits, and its hint for them is the generic one.
   if (reason === 'transactionTooLarge') hint = 'split the transaction'
   return new KvError(codes[code ?? 0] ?? 'OutcomeUnknown', message || `the node returned code ${code}`, {
     ...(hint && { hint }),
-    reason,
+    reason: reason as ErrorReason | undefined,
   })
 }

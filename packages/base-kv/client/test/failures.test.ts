@@ -198,7 +198,10 @@ describe('failures and their outcomes', () => {
 
   test('a permanent refusal by every node is reported as such, not as Unreachable', async () => {
     const cluster = await startCluster(2)
-    cluster.refusal = new KvError('NotFound', 'this node hosts no store nope', { hint: 'stores here: kv.store' })
+    cluster.refusal = new KvError('NotFound', 'this node hosts no store nope', {
+      hint: 'stores here: kv.store',
+      reason: 'serviceNotHosted',
+    })
     const calls = [(client: SnapshotClient) => client.put('k', 'v'), (client: SnapshotClient) => client.describe()]
     for (const call of calls) {
       const error = await errorFrom(call(open({ endpoints: cluster.endpoints, storeName: 'nope' })))

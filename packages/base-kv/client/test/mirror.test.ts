@@ -5,7 +5,7 @@ import { v1 } from '@base-kv/protocol'
 import type { ReplyStream } from '@base-kv/rpc'
 import { until } from '@base-kv/test-kit'
 import { decodeText, type Mirror, mirror, type MirrorOptions } from '../src/internal.ts'
-import { errorFrom, open, openCluster } from './opened.ts'
+import { errorFrom, openCluster } from './opened.ts'
 
 /** 'a1' puts revision 1 of key 'a' with the value '1', and '-a1' deletes it. */
 function event(name: string) {
@@ -15,7 +15,7 @@ function event(name: string) {
 
 function send(stream: ReplyStream, events: string[], pending?: string[], more: v1.WatchPage.$Properties = {}): void {
   const boundary = pending ? { pending: pending.map(event) } : null
-  const page = { events: events.map(event), cursor: Buffer.from('cursor'), caughtUp: true, reportsBoundaries: true }
+  const page = { events: events.map(event), cursor: Buffer.from('cursor'), caughtUp: true }
   stream.write(v1.WatchPage.encode({ ...page, boundary, ...more }).finish())
 }
 
@@ -116,20 +116,6 @@ test('wrong arguments are refused at once', async () => {
   expect(() => mirror(client, {}, { cursor: 'abc' } as never)).toThrow('unknown field "cursor"')
   expect(() => mirror(client, {}, { onChange: 1 } as never)).toThrow('onChange must be a function')
   expect(() => client.watch({}, { boundaries: 'yes' } as never)).toThrow('boundaries must be a boolean')
-})
-
-test('a watch with boundaries skips old nodes, and fails if there is no other', async () => {
-  const { cluster } = await openCluster(3)
-  const client = open({ endpoints: cluster.endpoints.slice(0, 1) })
-  cluster.watch = ({ index }, _request, stream) => send(stream, [`a${index}`], [], { reportsBoundaries: index === 2 })
-  using copy = mirror(client, {})
-  await copy.ready
-  expect(contentOf(copy)).toBe('a2')
-  await cluster.nodes[2]!.kill()
-  const { code, message } = await errorFrom(client.watch({}, { boundaries: true }).ready)
-  expect([code, message]).toEqual(['Unimplemented', 'no reachable node reports transaction boundaries'])
-  await cluster.nodes[2]!.revive()
-  await until('the established mirror is back', () => copy.connected)
 })
 
 test('a key outside the span is refused, not reported as absent', async () => {

@@ -1,4 +1,4 @@
-/** Calls that do not match the declared types but that release 91a567a accepts. Each must work, with a warning. */
+/** Calls that do not match the declared types but have one clear meaning. Each must work, with a warning. */
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
 import { v1 } from '@base-kv/protocol'
 import type { SnapshotClient } from '../src/internal.ts'

@@ -40,13 +40,10 @@ export interface GatewayRequest {
   readonly consistency: number
   readonly body: Uint8Array
   /** Request ID for deduplicating a retried write. */
-  readonly stamp?: RequestId | null
+  readonly requestId?: RequestId | null
   /** The caller's deadline, if known. */
   readonly deadline?: Deadline | null
-  /**
-   * Shortens the time for which the operation may be parked, counted from `execute`. Whole milliseconds; 0 sets no limit.
-   * A leader of release 0.1.x ignores it, and waits for a locked key for up to 200 ms.
-   */
+  /** Shortens the time for which the operation may be parked, counted from `execute`. Whole milliseconds; 0 sets no limit. */
   readonly maxWaitMs?: number
   /** When the operation, or the work that it is part of, began, on this node's monotonic clock. Default: when it first waits. */
   readonly sinceMs?: number | undefined
@@ -322,7 +319,6 @@ export class Gateway {
   /**
    * After `close`, waits for the forwarded writes, such as transactions that this node still coordinates. Their senders stop
    * waiting as soon as their links to this node end.
-   * @internal
    */
   async drain(timeoutMs: number): Promise<void> {
     if (this.#forwardedWrites === 0) return
@@ -475,7 +471,7 @@ export class Gateway {
             reply(null, response ?? NOTHING, position)
           }
         },
-        request.stamp,
+        request.requestId,
       )
       return
     }
@@ -561,7 +557,7 @@ const TOO_MANY_WRITES = new KvError('TryLater', 'this node has as many writes in
 const serves = (range: Range): boolean => range.isLeader && range.confirmed && !range.isFrozen
 
 /** The range recognises the repeat of a write by its request ID. */
-const isRepeatable = ({ write, stamp }: GatewayRequest): boolean => !write || Boolean(stamp)
+const isRepeatable = ({ write, requestId }: GatewayRequest): boolean => !write || Boolean(requestId)
 
 const isFollowerRead = (range: Range, { write, consistency, kind }: GatewayRequest): boolean =>
   !write && CONSISTENCIES[consistency] === 'linearizable' && range.isFollowerQuery(kind)

@@ -33,7 +33,6 @@ import {
   PeerStatuses,
   Store,
   type StoreTransport,
-  toProtobuf,
   unpackFrame,
 } from '@base-kv/store'
 import { FrameCounts } from './frame-counts.ts'
@@ -177,7 +176,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
     }
   }
 
-  /** @internal Sends one handshake with the notice, even if no link is open. A failure is only logged. */
+  /** Sends one handshake with the notice, even if no link is open. A failure is only logged. */
   async notify(address: string, secondCluster: v1.SecondClusterNotice.$Properties): Promise<void> {
     const { tls } = this.#options
     const channel = this.#openChannel(address, { log: this.#log, ...(tls ? { tls } : {}) })
@@ -221,12 +220,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
       onPacked: (from, frame) => {
         this.#checkAdmitted(from)
         const { to, messages } = unpackFrame(frame)
-        for (const store of this.#stores.values()) {
-          if (store.id !== to) continue
-          // A program that overrides `receive` expects every message there.
-          if (store.receive === Store.prototype.receive) store.handleFrame(messages)
-          else store.receive(messages.map(toProtobuf))
-        }
+        for (const store of this.#stores.values()) if (store.id === to) store.handleFrame(messages)
       },
       onStream: (from) => this.#closures.opened(from),
       onSlowLink: ({ hostId }) => {
@@ -234,7 +228,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
           if (peer.hello?.hostId === hostId) peer.status.reportedSlowUntilMs = performance.now() + SLOW_NOTICE_MS
       },
       snapshot: (request) => this.#snapshot(request),
-    } satisfies Required<PeerHandlers>
+    }
   }
 
   /** Failing the stream makes the sender repeat the handshake, which tells it why. */
@@ -245,7 +239,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
   // ---- StoreTransport ----
 
   readonly packed: PackedTransport = {
-    reaches: (store) => this.#byStore.get(store)?.link.readsPacked ?? false,
+    reaches: (store) => this.#byStore.has(store),
     send: (to, frame, isControl) => {
       const isSent = this.#byStore.get(to)?.link.sendFrame(frame, isControl) ?? false
       if (isSent) this.frames.raft++

@@ -2,7 +2,7 @@
  * Forwards client operations over one bidirectional stream per peer, batched into frames and matched to replies by ID.
  * If the stream breaks, reads are retryable and writes already sent have an unknown outcome.
  */
-import { errorCodes, KvError, type KvErrorCode, limits, PendingMap, receivedReason } from '@base-kv/base'
+import { errorCodes, type ErrorReason, KvError, type KvErrorCode, limits, PendingMap } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { BidiHandler, ClientBidi, RpcChannel, ServiceTable } from '@base-kv/rpc'
 import { clientIdFromBytes, clientIdToBytes, type RequestId } from '@base-kv/range'
@@ -53,12 +53,12 @@ export class OperationStream {
     const id = this.#nextId
     this.#nextId = id === 0xffff_ffff ? 1 : id + 1
     this.#open.set(id, { write: request.write, reply })
-    const { store: storeName, key, write, kind, consistency, body, stamp } = request
+    const { store: storeName, key, write, kind, consistency, body, requestId } = request
     const op: v1.ForwardOp.$Properties = { id, storeName, key, write, kind, consistency, body, hops }
     const maxWaitMs = wait?.maxWaitMs ?? request.maxWaitMs
     if (maxWaitMs) op.maxWaitMs = maxWaitMs
     if (wait?.waitedMs) op.waitedMs = wait.waitedMs
-    this.#ops.push(stamp ? { ...op, ...requestIdToWire(stamp) } : op)
+    this.#ops.push(requestId ? { ...op, ...requestIdToWire(requestId) } : op)
     this.#opsBytes += key.length + body.length + OPERATION_BYTES
     if (this.#ops.length >= limits.pipelineFrameOpsMax || this.#opsBytes >= FRAME_BYTES) this.#send()
     else if (!this.#sendScheduled) {
@@ -116,7 +116,7 @@ export class OperationStream {
 function errorFromWire(result: v1.ForwardResult.$Properties): KvError {
   const code = result.code && result.code in errorCodes ? (result.code as KvErrorCode) : 'InternalError'
   const message = result.message ?? ''
-  const reason = receivedReason(result.reason, message)
+  const reason = result.reason as ErrorReason | undefined
   return new KvError(code, message, { ...(result.hint && { hint: result.hint }), reason })
 }
 
@@ -167,7 +167,7 @@ const requestOf = (op: v1.ForwardOp.$Properties, gateway: Gateway): GatewayReque
   kind: op.kind ?? 0,
   consistency: op.consistency ?? 0,
   body: op.body ?? EMPTY,
-  stamp: requestIdFromWire(op),
+  requestId: requestIdFromWire(op),
   maxWaitMs: op.maxWaitMs ?? 0,
   sinceMs: op.waitedMs ? gateway.timeAgo(op.waitedMs) : undefined,
 })

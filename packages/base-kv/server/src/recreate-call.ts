@@ -62,8 +62,6 @@ export async function recreate(deps: StoreServiceDeps, call: CallContext, body: 
   }
 
   refuseRunning()
-  const { publishRecreation } = deps
-  if (!publishRecreation) throw new KvError('Unimplemented', 'this node cannot re-create keys')
   const others = new Set([...request.liveStores.map(asStore), ...connected].filter((id) => id !== store.id))
   const rangeIds = await store.recreate(keys, {
     askOthers: async (high = 0) => {
@@ -72,7 +70,7 @@ export async function recreate(deps: StoreServiceDeps, call: CallContext, body: 
       else refuseRunning()
       return vacancies
     },
-    publish: (record) => publishRecreation(service, record),
+    publish: (record) => deps.publishRecreation(service, record),
   })
   return v1.RecreateReply.encode({ rangeIds }).finish()
 }
@@ -100,9 +98,6 @@ const notConnected = (node: string, peer: string): KvError =>
 /** A confirmation changes nothing, so its failure is never an unknown outcome. */
 function unconfirmed(peer: string, error: KvError): KvError {
   if (error.code === 'BadRequest') return error
-  if (error.code === 'Unimplemented' || error.code === 'PermissionDenied') {
-    return badRequest(`${peer} runs a release that cannot re-create keys`, 'upgrade that node first')
-  }
   return new KvError('TryLater', `${peer} did not confirm that it lacks the keys: ${error.message}`, {
     hint: 'repeat the command',
   })

@@ -26,7 +26,7 @@ export interface StoreServiceDeps {
     durationMs?: number,
   ): Promise<string>
   /** Stores the record durably and spreads it to all nodes. */
-  readonly publishRecreation?: (service: string, record: Recreation) => Promise<void>
+  readonly publishRecreation: (service: string, record: Recreation) => Promise<void>
 }
 
 /**

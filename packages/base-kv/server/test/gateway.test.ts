@@ -476,7 +476,7 @@ describe('a command in the queue of its service', () => {
 
   test.each([
     ['says how long it may wait', 2_000, 2_000],
-    ['is of an earlier release', 0, 200],
+    ['sets no limit', 0, 200],
   ])('leaves it in time if the node that forwarded it %s', (_, maxWaitMs, waitMs) => {
     const { node, answer, place } = queued((node) => node.forwarded(1, { maxWaitMs }))
     node.pass(waitMs - 1)
@@ -495,7 +495,7 @@ describe('a command in the queue of its service', () => {
     expect(node.sent).toMatchObject([{ wait: { waitedMs: 500, maxWaitMs: 2_500 } }])
   })
 
-  test('keeps its age when a leader of an earlier release sends it back', () => {
+  test('keeps its age when the leader sends it back', () => {
     const node = new Node()
     node.leader = OTHER
     node.execute()

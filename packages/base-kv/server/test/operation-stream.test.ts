@@ -79,7 +79,7 @@ describe('forwarded operations', () => {
 
   test("the request ID arrives unchanged, and the range's position returns with results and rejections", async () => {
     const { taken, stream } = connect()
-    const stamp: RequestId = {
+    const requestId: RequestId = {
       client: clientIdFromHex('00ff'.repeat(8))!,
       sequence: 2 ** 40,
       seen: 2 ** 33,
@@ -87,11 +87,11 @@ describe('forwarded operations', () => {
     }
     const got: (number | undefined)[] = []
     const reply: GatewayReply = (_error, _response, position) => got.push(position)
-    stream.send(request({ stamp }), 1, reply)
+    stream.send(request({ requestId }), 1, reply)
     stream.send(request(), 1, reply)
-    stream.send(request({ stamp }), 1, reply)
+    stream.send(request({ requestId }), 1, reply)
     await until('all arrive', () => taken.length === 3)
-    expect(taken.map((one) => one.request.stamp)).toEqual([stamp, null, stamp])
+    expect(taken.map((one) => one.request.requestId)).toEqual([requestId, null, requestId])
     taken[0]!.reply(null, Buffer.from('done'), 2 ** 34)
     taken[1]!.reply(null, Buffer.from('done'))
     taken[2]!.reply(new KvError('TryLater', 'too old'), undefined, 0)

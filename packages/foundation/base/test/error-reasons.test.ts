@@ -1,20 +1,10 @@
-/** An error's reason reaches its caller, from a node that sends it and from one that does not. */
+/** An error's reason reaches its caller. */
 import { inspect } from 'node:util'
 import { expect } from '@jest/globals'
 import { v1 } from '@base-kv/protocol'
-import {
-  type ClusterNode,
-  noBalancers,
-  NodeCluster,
-  propose,
-  query,
-  sleep,
-  splitAt,
-  startNodes,
-  test,
-} from '@base-kv/sim/nodes'
+import { type ClusterNode, noBalancers, propose, query, sleep, startNodes, test } from '@base-kv/sim/nodes'
 import { until } from '@base-kv/test-kit'
-import { KvError, limits, receivedReason, toKvError } from '../src/index.ts'
+import { KvError, limits, toKvError } from '../src/index.ts'
 
 const reasonOf = (call: Promise<unknown>) =>
   call.then(
@@ -87,14 +77,6 @@ test('batchTooLarge and transactionTooLarge', async () => {
   expect(await reasonOf(client.txn({ checks, gets }))).toBe('transactionTooLarge')
 })
 
-test('spansRanges', async () => {
-  const c = new NodeCluster(1, { settings: noBalancers })
-  c.nodes[0]!.supportedLevel = 1
-  await c.nodes[0]!.start()
-  await splitAt(c, 'm')
-  expect(await reasonOf(c.client.batch([put('a'), put('z')]))).toBe('spansRanges')
-})
-
 test('tooManyFeeds', async () => {
   const { client } = await startNodes(1, { settings: noBalancers })
   const watch = (i: number) => client.watch({ key: `${i}`.padEnd(16_000, '.') }, { timeoutMs: 5_000 }).ready
@@ -103,30 +85,15 @@ test('tooManyFeeds', async () => {
   expect(await reasonOf(watch(32))).toBe('tooManyFeeds')
 })
 
-test.each([
-  ['unknownKind', 'kv.store has no query 90'],
-  ['unknownOperation', 'an operation of the pipeline is empty'],
-  ['spansRanges', 'keys "a" and "z" are in different ranges'],
-  ['transactionTooLarge', 'the transaction has 2000 checks and gets, the limit is 1000'],
-  ['belowHorizon', "the write is older than the range's deduplication window"],
-  ['decommissioned', 'this node is decommissioned'],
-  ['replicasMissing', 'waiting for 2 replicas; kv.store'],
-  ['tooManyFeeds', 'the range has too many open watches: the limit is 1024 distinct spans'],
-  ['serviceNotHosted', 'this node hosts no store inbox.store'],
-  ['timeLimitRejected', 'unknown field "timeLimitMs"'],
-])('%s is recognised in the text of an earlier release', async (reason, text) => {
-  expect(receivedReason('', text)).toBe(reason)
-})
-
 test('a reason needs no text to cross a call, a forwarding node and a pipeline', async () => {
   const c = await startNodes(3, { settings: noBalancers })
   const leader = await c.leader()
-  const refusal = new KvError('BadRequest', 'any text', { reason: 'spansRanges' })
+  const refusal = new KvError('BadRequest', 'any text', { reason: 'tooManyFeeds' })
   leader.range.propose = (...args) => args.find((one) => typeof one === 'function')(refusal)
   const request = v1.PutRequest.encode({ key: Buffer.from('k') }).finish()
   for (const node of c.nodes)
-    expect(await reasonOf(c.channel(node).unary('/basekv.v1.KV/Put', request))).toBe('spansRanges')
-  expect(await reasonOf(c.client.put('k', 'v'))).toBe('spansRanges')
+    expect(await reasonOf(c.channel(node).unary('/basekv.v1.KV/Put', request))).toBe('tooManyFeeds')
+  expect(await reasonOf(c.client.put('k', 'v'))).toBe('tooManyFeeds')
 })
 
 test('an error has the reason of its cause, and none that its text suggests', async () => {

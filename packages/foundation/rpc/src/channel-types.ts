@@ -15,7 +15,6 @@ export interface ChannelOptions {
   /**
    * The caller is a node, which may make every call. A denial therefore means that its certificate has lost that role.
    * Absent in a client.
-   * @internal
    */
   readonly isNode?: boolean
   readonly log?: Log
@@ -72,7 +71,6 @@ export interface ClientBidi {
   /**
    * Rises while the connection has a backlog that the peer is taking. No message may be delivered meanwhile.
    * Absent if the transport has no socket.
-   * @internal
    */
   readonly sendProgress?: number
   /** Always queues the bytes. After false, wait for `onDrain`; the caller must bound `queuedBytes`. */

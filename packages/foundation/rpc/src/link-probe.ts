@@ -47,10 +47,10 @@ export class LinkProbe {
     return this.#roundTripsMs.length > 0 ? Math.min(...this.#roundTripsMs.slice(-2)) : 0
   }
 
-  connected({ hostId, answersProbes }: v1.HelloReply): void {
+  connected({ hostId }: v1.HelloReply): void {
     if (hostId !== this.#host) this.#setSlowFrom(Infinity)
     this.#host = hostId
-    this.#isEnabled = answersProbes
+    this.#isEnabled = true
     void this.run()
   }
 

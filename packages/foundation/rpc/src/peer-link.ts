@@ -54,7 +54,7 @@ class DiallingLink implements PeerLink {
   #channel: RpcChannel | undefined
   #stream: ClientBidi | undefined
   #controlChannel: RpcChannel | undefined
-  /** Set once the peer has accepted it. Until then, and for releases up to 0.5.0, `#stream` carries all frames. */
+  /** Set once the peer has accepted it. Until then, `#stream` carries all frames. */
   #controlStream: ClientBidi | undefined
   #hello: v1.HelloReply | undefined
   #watchTimer: NodeJS.Timeout | undefined
@@ -66,7 +66,6 @@ class DiallingLink implements PeerLink {
   #missing: { readonly hostId: string; readonly timer: NodeJS.Timeout } | undefined
   #attempts = 0
   #sendProgress = 0
-  #readsPacked = false
   #wroteSinceBeat = false
   #refused = ''
   #closed = false
@@ -89,10 +88,6 @@ class DiallingLink implements PeerLink {
 
   get hello(): v1.HelloReply | undefined {
     return this.#hello
-  }
-
-  get readsPacked(): boolean {
-    return this.#readsPacked
   }
 
   get isSlow(): boolean {
@@ -204,9 +199,9 @@ class DiallingLink implements PeerLink {
     const stream = channel.bidi(
       raftPath,
       {
-        onMessage: (frame) => {
+        onMessage: () => {
           watch.received()
-          if (this.#channel === channel && this.#hello === undefined) this.#up(channel, linkId, reply, frame)
+          if (this.#channel === channel && this.#hello === undefined) this.#up(channel, linkId, reply)
         },
         onEnd: (error) => this.#lost(channel, error?.message ?? 'the peer ended the stream'),
       },
@@ -222,14 +217,8 @@ class DiallingLink implements PeerLink {
     stream.write(emptyFrame)
   }
 
-  /**
-   * The encoding follows the stream's first frame, not the handshake: the peer may have restarted in between as an earlier
-   * release, which accepts the stream and would ignore packed frames.
-   */
-  #up(channel: RpcChannel, linkId: string, reply: v1.HelloReply, firstFrame: Uint8Array): void {
-    const { readsPacked, servesControl } = decode(() => v1.RaftFrame.decode(firstFrame), this.address)
-    if (servesControl) this.#openControlStream(channel, linkId)
-    this.#readsPacked = readsPacked
+  #up(channel: RpcChannel, linkId: string, reply: v1.HelloReply): void {
+    this.#openControlStream(channel, linkId)
     this.#hello = reply
     this.#upSince = performance.now()
     this.#redialMs = this.#timing.redialMinMs
@@ -257,7 +246,7 @@ class DiallingLink implements PeerLink {
     if (sendProgress > this.#sendProgress) watch.received()
     this.#sendProgress = sendProgress
     if (watch.silent) return this.#lost(channel, `nothing was heard for ${this.#timing.silenceMs} ms`)
-    if (this.#hello?.answersProbes && this.isSlow) this.#stream?.write(slowLinkFrame)
+    if (this.#hello !== undefined && this.isSlow) this.#stream?.write(slowLinkFrame)
     else if (this.#hello !== undefined && !this.#wroteSinceBeat) this.#stream?.write(emptyFrame)
     this.#wroteSinceBeat = false
     this.#probe?.beat()
@@ -308,7 +297,6 @@ class DiallingLink implements PeerLink {
     this.#channel = this.#controlChannel = undefined
     this.#stream = this.#controlStream = undefined
     this.#hello = undefined
-    this.#readsPacked = false
     this.#probe?.disconnected()
     for (const channel of channels) channel?.close()
   }

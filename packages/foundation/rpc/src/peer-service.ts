@@ -6,13 +6,13 @@ import {
   defaultTiming,
   emptyFrame,
   expectedHostMetadata,
+  firstFrame,
   helloMetadata,
   helloPath,
   linkIdMetadata,
   probePath,
   pullSnapshotPath,
   raftPath,
-  readsPackedFrame,
 } from './peer-wire.ts'
 import { SilenceWatch } from './silence-watch.ts'
 import type { BidiStream, CallContext, ServiceTable } from './service-table.ts'
@@ -74,20 +74,18 @@ function takeRaftStream({ handlers, timing, log, callers }: StreamDeps, call: Ca
   const from = read(() => v1.HelloRequest.decode(bytes), 'HelloRequest')
   const { refused, hostId } = handlers.hello(from)
   if (refused) throw new KvError('BadRequest', refused)
-  // Releases up to 0.2.0 name no host.
   const expectedHost = Buffer.from(call.get(expectedHostMetadata) ?? '', 'base64').toString()
-  if (expectedHost !== '' && expectedHost !== hostId) {
+  if (expectedHost !== hostId) {
     throw new KvError('TryLater', 'the node has restarted since the handshake')
   }
 
   const watch = new SilenceWatch(timing.silenceMs)
   const caller: Caller = { from, control: null }
-  // Releases up to 0.5.0 send none, and open no control stream.
-  const linkId = call.get(linkIdMetadata)
-  if (linkId) callers.set(linkId, caller)
+  const linkId = call.get(linkIdMetadata) ?? ''
+  callers.set(linkId, caller)
   const stop = (): void => {
     clearInterval(timer)
-    if (linkId && callers.get(linkId) === caller) callers.delete(linkId)
+    if (callers.get(linkId) === caller) callers.delete(linkId)
     caller.control?.end()
     caller.control = null
   }
@@ -105,10 +103,10 @@ function takeRaftStream({ handlers, timing, log, callers }: StreamDeps, call: Ca
     } else stream.write(emptyFrame)
   }, timing.heartbeatMs)
 
-  const onClosed = handlers.onStream?.(from)
+  const onClosed = handlers.onStream(from)
   call.onCancel(() => {
     stop()
-    onClosed?.()
+    onClosed()
   })
   stream.onMessage = (frame) => {
     watch.received()
@@ -121,10 +119,10 @@ function takeRaftStream({ handlers, timing, log, callers }: StreamDeps, call: Ca
   }
   stream.onEnd = () => {
     stream.onShutdown()
-    onClosed?.()
+    onClosed()
   }
   // This frame brings the caller's link up.
-  stream.write(handlers.onPacked ? readsPackedFrame : emptyFrame)
+  stream.write(firstFrame)
 }
 
 /** The stream is admitted through the caller's Raft stream, and delivers nothing after that has closed. */
@@ -143,9 +141,9 @@ function takeControlStream({ handlers, callers }: StreamDeps, call: CallContext,
 
 function deliver(handlers: PeerHandlers, from: v1.HelloRequest, frame: Buffer): void {
   if (frame.length === 0) return
-  if (frame[0] === PACKED_FRAME_TAG && handlers.onPacked) return handlers.onPacked(from, frame)
+  if (frame[0] === PACKED_FRAME_TAG) return handlers.onPacked(from, frame)
   const { messages, isLinkSlow } = read(() => v1.RaftFrame.decode(frame), 'RaftFrame')
-  if (isLinkSlow) return handlers.onSlowLink?.(from)
+  if (isLinkSlow) return handlers.onSlowLink(from)
   // The decoder fills in every field, although the generated types declare them optional.
   handlers.onMessages(from, messages as v1.RaftMessage[])
 }

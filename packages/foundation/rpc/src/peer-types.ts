@@ -56,8 +56,6 @@ export interface PeerLink {
   probe(): Promise<void>
   /** Returns false, and drops the messages, if the link is down or its queue is full. */
   send(messages: readonly v1.RaftMessage.$Properties[]): boolean
-  /** Whether the link is up and the peer reads packed frames. */
-  readonly readsPacked: boolean
   /**
    * Like `send`, for an encoded `RaftFrame`.
    * @param isControl whether the frame may overtake the others, on the connection for heartbeats and elections
@@ -78,15 +76,14 @@ export interface PeerHandlers {
   hello(request: v1.HelloRequest): v1.HelloReply.$Properties
   /** `from` is this stream's handshake. Byte fields are views of the received frame; copy them to retain them. */
   onMessages(from: v1.HelloRequest, messages: readonly v1.RaftMessage[]): void
-  /** Takes a whole encoded `RaftFrame` that holds `packed`. Without this handler, peers send none. Throwing ends the stream. */
-  onPacked?(from: v1.HelloRequest, frame: Buffer): void
+  /** Takes a whole encoded `RaftFrame` that holds `packed`. Throwing ends the stream. */
+  onPacked(from: v1.HelloRequest, frame: Buffer): void
   /**
    * Called when a Raft stream opens. The function that it returns is called after the stream's last message, if the caller closes
-   * the stream or its connection breaks. Absent in the handlers of a released program.
-   * @internal
+   * the stream or its connection breaks.
    */
-  onStream?(from: v1.HelloRequest): () => void
+  onStream(from: v1.HelloRequest): () => void
   /** Called every second while the caller's probes of this node are late or lost. */
-  onSlowLink?(from: v1.HelloRequest): void
+  onSlowLink(from: v1.HelloRequest): void
   snapshot(request: v1.PullSnapshotRequest): AsyncIterable<v1.SnapshotChunk.$Properties>
 }

@@ -25,8 +25,8 @@ export const emptyFrame = new Uint8Array(0)
 
 export const slowLinkFrame: Uint8Array = v1.RaftFrame.encode({ isLinkSlow: true }).finish()
 
-/** The callee's first frame, if it reads packed frames. */
-export const readsPackedFrame: Uint8Array = v1.RaftFrame.encode({ readsPacked: true, servesControl: true }).finish()
+/** The callee's first frame. A caller of release 0.8.0 sends packed frames and opens a control stream only if it says so. */
+export const firstFrame: Uint8Array = v1.RaftFrame.encode({ readsPacked: true, servesControl: true }).finish()
 
 export const defaultTiming: PeerTiming = {
   heartbeatMs: 1000,

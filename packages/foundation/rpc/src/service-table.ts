@@ -90,11 +90,8 @@ export type ServerStreamHandler = (request: Buffer, call: CallContext, stream: R
 export interface BidiStream extends ReplyStream {
   /** Set it before the handler returns. Messages arrive in order; `pause` applies backpressure to the client. */
   onMessage: (request: Buffer) => void
-  /**
-   * The bytes that have arrived, including those of an incomplete message. Absent in a stream that a program gives to a released service.
-   * @internal
-   */
-  readonly receivedBytes?: number
+  /** The bytes that have arrived, including those of an incomplete message. */
+  readonly receivedBytes: number
   /** The client has half-closed the stream. */
   onEnd: () => void
   pause(): void

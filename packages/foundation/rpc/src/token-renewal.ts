@@ -8,7 +8,7 @@ import { TIMER_MS_MAX } from './metadata.ts'
 import { askForToken } from './token-function.ts'
 
 export const RENEWAL_PATH = '/grpc.health.v1.Health/Check'
-/** The metadata that makes the health check a renewal. A server that does not know it only answers the check. */
+/** The metadata that makes the health check a renewal. */
 export const RENEWAL_METADATA = 'base-kv-renew-token'
 
 const PAUSE_MIN_MS = 200

@@ -56,6 +56,9 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
         senders.push(from.hostId)
         received.push(...messages)
       },
+      onPacked() {},
+      onStream: () => () => {},
+      onSlowLink() {},
       async *snapshot() {},
       ...change,
     }
@@ -92,12 +95,11 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
     expect(new Set(senders)).toEqual(new Set(['host-a']))
   })
 
-  test('packed frames are offered only while the process that took the stream reads them', async () => {
+  test('a packed frame reaches its handler whole, and is dropped while the link is down', async () => {
     const frames: Buffer[] = []
-    const { events, link, serve, handlers, received } = await start({ onPacked: (_, frame) => void frames.push(frame) })
+    const { events, link, serve, received } = await start({ onPacked: (_, frame) => void frames.push(frame) })
     const server = await serve()
     await until(() => events.length === 1)
-    expect(link.readsPacked).toBe(true)
     const frame = Buffer.from(v1.RaftFrame.encode({ packed: Buffer.from('records') }).finish())
     expect(link.sendFrame(frame)).toBe(true)
     link.send([message(1)])
@@ -106,11 +108,7 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
 
     await server.close()
     await until(() => events.length === 2)
-    expect([link.readsPacked, link.sendFrame(frame)]).toEqual([false, false])
-    delete handlers.onPacked
-    await serve()
-    await until(() => events.length === 3)
-    expect(link.readsPacked).toBe(false)
+    expect(link.sendFrame(frame)).toBe(false)
   })
 
   test('a packed frame that its handler refuses ends the stream, and the link reconnects', async () => {
@@ -127,7 +125,7 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
   })
 
   test('packed frames have the same size limit and queue bound', async () => {
-    const { world, events, link, serve } = await start({ onPacked() {} })
+    const { world, events, link, serve } = await start()
     await serve()
     await until(() => events.length === 1)
     const frameOf = (bytes: number) => v1.RaftFrame.encode({ packed: Buffer.alloc(bytes) }).finish()

@@ -1,7 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import { v1 } from '@base-kv/protocol'
 import { until } from '@base-kv/test-kit'
-// The released entry point, so that the last test also runs it without the later listeners.
 import { memoryNetwork, openPeerLink, peerService } from '../src/index.ts'
 import { helloPath } from '../src/peer-wire.ts'
 import { peerContract } from './peer-contract.ts'
@@ -36,6 +35,7 @@ test('two links of one caller, through two addresses of a node, each get a contr
     {
       hello: () => ({ hostId: 'host-b' }),
       onMessages() {},
+      onStream: () => () => {},
       onPacked: () => void events.push('frame'),
       async *snapshot() {},
     },

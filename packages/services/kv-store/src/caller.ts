@@ -1,5 +1,5 @@
 /** Commands and queries that a node sends through its own gateway. */
-import { KvError, needsUpgrade } from '@base-kv/base'
+import { KvError } from '@base-kv/base'
 import type { Deadline, Gateway } from '@base-kv/server'
 import { type Key, keyBytes } from '@base-kv/storage'
 import { EMPTY } from './kv-commands.ts'
@@ -55,9 +55,7 @@ export class Caller {
       isInternal: true,
     }
     return new Promise((resolve, reject) => {
-      this.#gateway.execute(request, (error, reply = EMPTY) =>
-        error ? reject(explainOldLeader(error)) : resolve(reply),
-      )
+      this.#gateway.execute(request, (error, reply = EMPTY) => (error ? reject(error) : resolve(reply)))
     })
   }
 }
@@ -79,10 +77,6 @@ export function byRange<T>(caller: Caller, items: readonly T[], keyOf: (item: T)
   }
   return groups
 }
-
-/** A leader of an earlier release rejects the newer kinds as bad requests. */
-export const explainOldLeader = (error: KvError): KvError =>
-  error.code === 'BadRequest' && error.reason === 'unknownKind' ? needsUpgrade('this request') : error
 
 /** For background work that a later pass repeats. Anything but a KvError is a bug, and is rethrown. */
 export function retryLater(thrown: unknown): void {

@@ -3,12 +3,10 @@ import { KvError } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
 import type { UnaryHandler } from '@base-kv/rpc'
 import type { GatewayReply, GatewayRequest } from '@base-kv/server'
-import { featureLevels } from '@base-kv/range'
-import { explainOldLeader } from './caller.ts'
 import type { ClientRequest, Command, RequestDeps } from './commands/command.ts'
 import { commands } from './commands/table.ts'
 import { executeOnce } from './idempotent-call.ts'
-import { refuseUnlessKvStore, tryDecode } from './kv-commands.ts'
+import { KvCommand, refuseUnlessKvStore, tryDecode } from './kv-commands.ts'
 import { preferringRecorded } from './recorded-reply.ts'
 import { refuseOtherService } from './refuse-other-service.ts'
 import { refuseLongRequest } from './request-readers.ts'
@@ -21,15 +19,15 @@ export const writeOf = (op: v1.RawPipelineOp.$Properties): ClientWrite | undefin
   clientWrites.find(({ request }) => op[request.operation])
 
 export function routeWrite(
-  { kind, level, request }: ClientWrite,
-  { store, stamp = null, deadline = null }: Pick<GatewayRequest, 'store' | 'stamp' | 'deadline'>,
+  { kind, request }: ClientWrite,
+  { store, requestId = null, deadline = null }: Pick<GatewayRequest, 'store' | 'requestId' | 'deadline'>,
   body: Uint8Array,
 ): GatewayRequest | KvError {
-  // For a command of level 1, the gateway refuses an unknown store.
+  // For the plain writes, the gateway refuses an unknown store.
   const refusal =
-    level === featureLevels.keys ? refuseOtherService(store) : (refuseUnlessKvStore(store) ?? refuseLongRequest(body))
+    kind <= KvCommand.batch ? refuseOtherService(store) : (refuseUnlessKvStore(store) ?? refuseLongRequest(body))
   const key = refusal ?? tryDecode(() => request.routingKey(body))
-  return key instanceof KvError ? key : { store, key, write: true, kind, consistency: 0, body, stamp, deadline }
+  return key instanceof KvError ? key : { store, key, write: true, kind, consistency: 0, body, requestId, deadline }
 }
 
 export function executeWrite(
@@ -38,12 +36,8 @@ export function executeWrite(
   reply: GatewayReply,
   deps: RequestDeps,
 ): void {
-  const answer: GatewayReply =
-    write.level === featureLevels.keys
-      ? reply
-      : (error, response, position) => reply(error && explainOldLeader(error), response, position)
-  if (write.request.execute) write.request.execute(request, answer, deps)
-  else deps.gateway.execute(request, preferringRecorded(deps.gateway, request, answer))
+  if (write.request.execute) write.request.execute(request, reply, deps)
+  else deps.gateway.execute(request, preferringRecorded(deps.gateway, request, reply))
 }
 
 export function writeCalls(deps: RequestDeps): Record<string, UnaryHandler> {
@@ -55,7 +49,10 @@ export function writeCalls(deps: RequestDeps): Record<string, UnaryHandler> {
       const key = call.get('idempotency_key')
       if (request instanceof KvError) reply(request)
       else if (key === undefined) executeWrite(write, request, reply, deps)
-      else executeOnce({ key, call, request }, reply, (stamped, answer) => executeWrite(write, stamped, answer, deps))
+      else
+        executeOnce({ key, call, request }, reply, (identified, answer) =>
+          executeWrite(write, identified, answer, deps),
+        )
     }
   }
   return calls

@@ -1,5 +1,5 @@
 /** The calls that take a node one step per range or page: Remove, Count and DeleteRange. */
-import { KvError, limits, needsUpgrade, toKvError } from '@base-kv/base'
+import { KvError, limits, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { CallContext, UnaryHandler } from '@base-kv/rpc'
 import type { Gateway } from '@base-kv/server'
@@ -66,7 +66,8 @@ async function removeAll(caller: Caller, pages: AsyncIterable<Keys> | Iterable<K
     for await (const page of pages) {
       for (let at = 0; at < page.length;) {
         const keys = page.slice(at, at + limits.removeKeysMax)
-        if (keys[0]?.revision == null) throw needsUpgrade('DeleteRange')
+        // During a rolling upgrade, a range can still answer a scan at feature level 1.
+        if (keys[0]?.revision == null) throw new KvError('TryLater', 'the range of these keys has no revisions yet')
         const body = v1.RemoveRequest.encode({ keys }).finish()
         const reply = v1.RemoveReply.decode(await caller.write(keys[0].key ?? EMPTY, KvCommand.remove, body))
         count += reply.count

@@ -27,8 +27,8 @@ export function executeOnce(
   assert(client !== null, 'a derived client ID is valid')
   const send = (seen: number, mayBeApplied = false): Promise<Uint8Array | number> =>
     new Promise((resolve, reject) => {
-      const stamp = { client, sequence: id.sequence, seen, isRetry: true }
-      execute({ ...request, stamp }, (error, response = EMPTY, position) => {
+      const requestId = { client, sequence: id.sequence, seen, isRetry: true }
+      execute({ ...request, requestId }, (error, response = EMPTY, position) => {
         if (!error) resolve(response)
         else if (error instanceof LeaderReplaced) resolve(send(seen, true))
         // With a `seen` that was valid, the table may have evicted this very write.

@@ -72,7 +72,6 @@ export function checkKey(key: Sized): KvError | null {
   if (key.length === 0)
     return new KvError('BadRequest', 'the key is empty', {
       hint: 'give a key of at least one byte',
-      reason: 'emptyKey',
     })
   if (key.length <= limits.keyBytesMax) return null
   return new KvError('BadRequest', `the key has ${key.length} bytes, the limit is ${limits.keyBytesMax}`)

@@ -1,7 +1,6 @@
-/** kv.store's coprocessor: dispatches a range's commands and queries according to its level. */
-import { assert, type Boundary, type KvError, needsUpgrade, unknownKind } from '@base-kv/base'
+/** kv.store's coprocessor: dispatches a range's commands and queries. */
+import { assert, type Boundary, type KvError, unknownKind } from '@base-kv/base'
 import {
-  featureLevels,
   type Coprocessor,
   type RangeReader,
   type RangeWriter,
@@ -45,14 +44,10 @@ export class KvCoprocessor implements Coprocessor {
     this.#deps.opened(this.#replica, occasion === 'snapshot')
   }
 
-  check(kind: number, body: Uint8Array, level = 1): KvError | null {
+  check(kind: number, body: Uint8Array): KvError | null {
     const command = commands.get(kind)
     if (!command) return unknownKind(KV_STORE, 'command', kind)
-    if (level < command.level) return needsUpgrade(command.feature)
-    const invalid = tryDecode(() => command.check(body, this.#limits))
-    if (invalid) return invalid
-    const feature = level < featureLevels.extendedTransactions && command.level4Feature?.(body)
-    return feature ? needsUpgrade(feature) : (this.#replica?.admit(kind, body) ?? null)
+    return tryDecode(() => command.check(body, this.#limits)) ?? this.#replica?.admit(kind, body) ?? null
   }
 
   complete(kind: number, body: Uint8Array): Uint8Array {

@@ -1,5 +1,5 @@
 /** Every query that a range of kv.store answers. Those that go to a store are registered with the gateway instead. */
-import { KvError, needsUpgrade } from '@base-kv/base'
+import { KvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { type RangeReader, whenLoaded } from '@base-kv/range'
 import { decodeRequest, EMPTY, KvQuery } from './kv-commands.ts'
@@ -38,8 +38,8 @@ const SCAN_STREAM_COST = 12
 const decode = <T>(type: { decode(bytes: Uint8Array): T }, body: Uint8Array): T =>
   decodeRequest(() => type.decode(body))
 
-function upgraded(replica: KvReplica | null, feature: string): KvReplica {
-  if (!replica) throw needsUpgrade(feature)
+function served(replica: KvReplica | null): KvReplica {
+  if (!replica) throw new KvError('TryLater', 'the range is still at feature level 1')
   return replica
 }
 
@@ -67,7 +67,7 @@ const list: readonly Query[] = [
   {
     kind: KvQuery.poll,
     isBackground: true,
-    answer: (body, state, replica) => upgraded(replica, 'watch').polls.poll(decode(v1.WatchPoll, body), state),
+    answer: (body, state, replica) => served(replica).polls.poll(decode(v1.WatchPoll, body), state),
   },
   {
     kind: KvQuery.leases,
@@ -75,25 +75,23 @@ const list: readonly Query[] = [
     answer(body, state, replica) {
       const request = decode(v1.LeasePoll, body)
       const keys = request.keys.map(({ key }) => key ?? EMPTY)
-      return whenLoaded(state, keys, () => upgraded(replica, 'leases').leaseStates(request))
+      return whenLoaded(state, keys, () => served(replica).leaseStates(request))
     },
   },
   {
     kind: KvQuery.time,
     isBackground: true,
-    answer: (_body, _state, replica) => v1.LeaderTime.encode({ nowMs: upgraded(replica, 'leases').wallMs }).finish(),
+    answer: (_body, _state, replica) => v1.LeaderTime.encode({ nowMs: served(replica).wallMs }).finish(),
   },
   {
     kind: KvQuery.lockQueue,
     isBackground: true,
-    answer: (body, _state, replica, deps) =>
-      deps.lockQueues.poll(upgraded(replica, 'leases'), decode(v1.LockPoll, body)),
+    answer: (body, _state, replica, deps) => deps.lockQueues.poll(served(replica), decode(v1.LockPoll, body)),
   },
   {
     kind: KvQuery.turnQueue,
     isBackground: true,
-    answer: (body, _state, replica, deps) =>
-      deps.turnQueues.poll(upgraded(replica, 'transactions'), decode(v1.LockPoll, body)),
+    answer: (body, _state, replica, deps) => deps.turnQueues.poll(served(replica), decode(v1.LockPoll, body)),
   },
   {
     kind: KvQuery.spanKeys,
@@ -103,7 +101,7 @@ const list: readonly Query[] = [
   {
     kind: KvQuery.counterAges,
     isBackground: true,
-    answer: (_body, _state, replica, deps) => deps.counterAges(upgraded(replica, 'leases')) ?? EMPTY,
+    answer: (_body, _state, replica, deps) => deps.counterAges(served(replica)) ?? EMPTY,
   },
   snapshotQuery(KvQuery.locateSnapshot),
   snapshotQuery(KvQuery.decision),

@@ -1,7 +1,7 @@
-/** A level 2 replica between two resets: its replicated state, the queries that wait at it, and what its leader admits. */
+/** A replica between two resets: its replicated state, the queries that wait at it, and what its leader admits. */
 import { type Clock, KvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
-import { featureLevels, type RangeReader, type RangeWriter, type ServiceRecords } from '@base-kv/range'
+import { replayLevels, type RangeReader, type RangeWriter, type ServiceRecords } from '@base-kv/range'
 import { Blocked } from '@base-kv/server'
 import type { PairMeta } from '@base-kv/storage'
 import { BlockedReads } from './blocked-reads.ts'
@@ -82,7 +82,7 @@ export class KvReplica {
     this.state = new KvState(records, {
       span: this.span,
       floor: () => reader.floor ?? 0,
-      level: () => reader.level ?? featureLevels.serviceRecords,
+      level: () => reader.level ?? replayLevels.serviceRecords,
       lifetimeChanged: (key, revision, lifetime, valueBytes) =>
         deps.lifetimeChanged(this, key, revision, lifetime, valueBytes),
       recorded: (event) => this.polls.recorded(event),
@@ -166,11 +166,6 @@ export class KvReplica {
     if (!this.#isLocked(span)) return read()
     this.cleanup.blocked()
     return this.#reads.wait(span, read)
-  }
-
-  /** @deprecated Use `polls.poll`. */
-  poll(request: v1.WatchPoll): Answer {
-    return this.polls.poll(request)
   }
 
   leaseStates({ keys, skipLocked }: v1.LeasePoll): Answer {

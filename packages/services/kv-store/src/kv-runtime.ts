@@ -157,9 +157,8 @@ export class KvRuntime implements KvReplicaDeps {
       expirer: this.#expirer,
       voters: () => this.#started?.store.rangeOf(key)?.describe().config.voters ?? [],
       ask: (voter, answer) =>
-        this.#started?.gateway.queryAt(voter, staleQuery(key, KvQuery.counterAges), (error, reply) =>
-          // A voter of release 0.1.x does not know the query.
-          answer(reply ?? (error?.code === 'BadRequest' ? EMPTY : null)),
+        this.#started?.gateway.queryAt(voter, staleQuery(key, KvQuery.counterAges), (_error, reply) =>
+          answer(reply ?? null),
         ),
     })
     replica.expiry = scan

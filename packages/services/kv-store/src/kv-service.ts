@@ -118,7 +118,7 @@ function pipeline(gateway: Gateway, { call, stream, admission, timers, snapshots
         fail(id, tooMany())
         continue
       }
-      const stamp = requestIdOf(client, op)
+      const requestId = requestIdOf(client, op)
       if (op.readSnapshot && snapshots) {
         const reply = replyTo(id, false)
         const refusal = call.permit?.checkOperation?.(op) ?? refuseUnlessKvStore(store)
@@ -131,7 +131,7 @@ function pipeline(gateway: Gateway, { call, stream, admission, timers, snapshots
         continue
       }
       const deadline = op.timeoutMs ? gateway.deadlineIn(op.timeoutMs) : null
-      const context = { store, stamp, deadline }
+      const context = { store, requestId, deadline }
       const write = writeOf(op)
       const resolved =
         call.permit?.checkOperation?.(op) ??
@@ -140,7 +140,7 @@ function pipeline(gateway: Gateway, { call, stream, admission, timers, snapshots
         fail(id, resolved)
         continue
       }
-      if (resolved.write && op.retry && stamp === null) {
+      if (resolved.write && op.retry && requestId === null) {
         fail(id, cannotDeduplicate())
         continue
       }
@@ -185,7 +185,7 @@ function requestIdOf(
 /** Context of a pipeline operation. */
 interface OperationContext {
   readonly store: string
-  readonly stamp: RequestId | null
+  readonly requestId: RequestId | null
   readonly deadline: Deadline | null
 }
 
@@ -206,14 +206,14 @@ function gatewayRequest(context: OperationContext, op: v1.RawPipelineOp.$Propert
 }
 
 /** Wraps a service-specific call. The service's coprocessor validates the body. */
-function callRequest({ store, stamp, deadline }: OperationContext, bytes: Uint8Array): GatewayRequest | KvError {
+function callRequest({ store, requestId, deadline }: OperationContext, bytes: Uint8Array): GatewayRequest | KvError {
   const call = tryDecode(() => v1.CallRequest.decode(bytes))
   if (call instanceof KvError) return call
   const { key, kind, write, consistency, body } = call
   // The other kinds of kv.store are internal, or have pipeline operations that validate them.
   const kindMax = store !== KV_STORE ? SERVICE_KIND_MAX : write ? KvCommand.batch : KvQuery.scan
   if (kind >= 1 && kind <= kindMax) {
-    return { store, key, write, kind, consistency, body, stamp: write ? stamp : null, deadline }
+    return { store, key, write, kind, consistency, body, requestId: write ? requestId : null, deadline }
   }
   return new KvError('BadRequest', `invalid call kind ${kind}`, {
     hint: `use a kind from 1 to ${kindMax}`,

@@ -4,18 +4,17 @@
  */
 import { KvError } from '@base-kv/base'
 import type { Gateway, GatewayReply, GatewayRequest } from '@base-kv/server'
-import { explainOldLeader } from './caller.ts'
 import { KvCommand } from './kv-commands.ts'
 import { toKey } from './spans.ts'
 import { encodeDecision, uncommitted } from './txn/txn-table.ts'
 
 /** Wraps the callback of a write, so that it gets the response to an earlier attempt in place of a refusal. */
 export function preferringRecorded(gateway: Gateway, request: GatewayRequest, reply: GatewayReply): GatewayReply {
-  const { stamp } = request
-  if (!stamp?.isRetry) return reply
+  const { requestId } = request
+  if (!requestId?.isRetry) return reply
   return (error, response, position) => {
     // An error with a position comes from apply. A caller with a `seen` repeats a temporary refusal by itself.
-    if (error?.applied !== 'no' || position !== undefined || (error.retry && stamp.seen > 0))
+    if (error?.applied !== 'no' || position !== undefined || (error.retry && requestId.seen > 0))
       reply(error, response, position)
     else lookUp(gateway, request, error, reply)
   }
@@ -33,8 +32,8 @@ function lookUp(gateway: Gateway, request: GatewayRequest, refusal: KvError, rep
     if (!error) return reply(null, response, position)
     if (error.reason === 'transactionAborted' || error.reason === 'belowHorizon') return reply(refusal)
     if (error.applied === 'unknown' && position !== undefined) return reply(error, undefined, position)
-    // A node without the service, or a range at level 1, cannot look anything up.
-    const isUnsupported = error.code === 'NotFound' || explainOldLeader(error).code === 'Unimplemented'
+    // A node without the service, or a leader of release 0.8.0 at level 1, cannot look anything up.
+    const isUnsupported = error.code === 'NotFound' || error.code === 'Unimplemented'
     if (refusal.retry || isUnsupported || error.code === refusal.code) return reply(refusal)
     const code = error.retry ? 'TryLater' : 'OutcomeUnknown'
     reply(new KvError(code, `${refusal.message}; the response to an earlier attempt is unavailable: ${error.message}`))

@@ -5,7 +5,7 @@ import { commands } from '../src/commands/table.ts'
 import { KvCommand } from '../src/index.ts'
 import { loneCoprocessor } from './lone-coprocessor.ts'
 
-/** Among the kinds of levels 1 to 3. */
+/** Among the kinds up to `increment`. */
 const namesOf = (matches: (kind: number) => boolean) =>
   Object.entries(KvCommand)
     .filter(([, kind]) => kind <= KvCommand.increment && matches(kind))
@@ -14,14 +14,6 @@ const namesOf = (matches: (kind: number) => boolean) =>
 
 test('every kind has a definition', () => {
   expect(namesOf((kind) => !commands.has(kind))).toBe('')
-})
-
-test('the released kinds keep their levels, which replicas of all releases must agree on', () => {
-  expect([1, 2, 3].map((level) => namesOf((kind) => commands.get(kind)?.level === level))).toEqual([
-    'put delete compareAndSet batch',
-    'txn renew remove expire prepare decide abort finish forget registerFeed dropFeed',
-    'increment',
-  ])
 })
 
 test('each pipeline operation that writes is the command of the same name', () => {
@@ -40,5 +32,5 @@ test('the coprocessor reports what the definitions declare', () => {
   expect(namesOf((kind) => service.weight(kind, empty) > 0)).toBe('compareAndSet increment')
   expect(namesOf((kind) => !service.freesSpace(kind, empty))).toBe('put compareAndSet increment')
   expect(service.freesSpace(KvCommand.batch, v1.BatchRequest.encode({ ops: [{ put: { key } }] }).finish())).toBe(false)
-  expect(service.check(99, empty, 3)).toMatchObject({ code: 'BadRequest', message: 'kv.store has no command 99' })
+  expect(service.check(99, empty)).toMatchObject({ code: 'BadRequest', message: 'kv.store has no command 99' })
 })

@@ -1,11 +1,11 @@
-/** One level 2 range without Raft: the gate, malformed requests, and the bounds of the replicated state. */
+/** One range without Raft: malformed requests, and the bounds of the replicated state. */
 import { expect, test } from '@jest/globals'
 import { KvError, limits, wholeKeySpace } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { DetachedRecords, type RangeReader, type RangeWriter } from '@base-kv/range'
 import { keyText, type VersionedValue } from '@base-kv/storage'
 import { fuzz } from '@base-kv/test-kit'
-import { KvCommand, KvQuery } from '../src/index.ts'
+import { KvCommand } from '../src/index.ts'
 import { decodeCursor, encodeCursor } from '../src/watch/cursor.ts'
 import { Feeds } from '../src/watch/feeds.ts'
 import { loneCoprocessor } from './lone-coprocessor.ts'
@@ -37,20 +37,9 @@ function openRange() {
   const service = loneCoprocessor(2 ** 20)
   service.reset(wholeKeySpace, { occasion: 'open', state, records: new DetachedRecords(), publish() {} })
   const run = (kind: number, body: Uint8Array) =>
-    service.check(kind, body, 2) ?? service.mutate(kind, service.complete(kind, body), state)
+    service.check(kind, body) ?? service.mutate(kind, service.complete(kind, body), state)
   return { state, run }
 }
-
-test('at level 1, every newer command and query names the upgrade', () => {
-  const service = loneCoprocessor(1024)
-  for (const kind of Object.values(KvCommand).filter((one) => one > KvCommand.batch)) {
-    expect(service.check(kind, requests.txn, 1)).toMatchObject({
-      code: 'Unimplemented',
-      message: expect.stringContaining('cluster upgrade'),
-    })
-  }
-  expect(() => service.query(KvQuery.poll, key, openRange().state)).toThrow('cluster upgrade')
-})
 
 test.each(['txn', 'renew', 'remove', 'batch'] as const)('a mutated %s request is refused or applied', async (name) => {
   const take = (body: Uint8Array) => openRange().run(KvCommand[name], body)

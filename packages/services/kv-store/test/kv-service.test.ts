@@ -313,7 +313,7 @@ describe('retryable writes', () => {
     )
     await until('they arrive', () => taken.length === 4)
     const client = clientIdFromHex(clientId)
-    expect(taken.map(({ request }) => request.stamp ?? null)).toEqual([
+    expect(taken.map(({ request }) => request.requestId ?? null)).toEqual([
       { client, sequence: 7, seen: 40, isRetry: true },
       { client, sequence: 8, seen: 0, isRetry: false },
       null,
@@ -332,7 +332,7 @@ describe('retryable writes', () => {
     const { channel, taken } = serve()
     new Pipeline(channel).send({ id: 1, ...put('a'), sequence: 7 })
     await until('it arrives', () => taken.length === 1)
-    expect(taken[0]!.request.stamp).toBe(null)
+    expect(taken[0]!.request.requestId).toBe(null)
     const bad = new Pipeline(channel, 'nonsense')
     bad.send({ id: 1, ...put('a'), sequence: 7 })
     await until('the stream ends', () => bad.ended !== null)

@@ -2,9 +2,9 @@
 import { expect } from '@jest/globals'
 import { limits } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
-import { lead, NodeCluster, noBalancers, sleep, splitAt, startNodes, test, text } from '@base-kv/sim/nodes'
+import { lead, noBalancers, sleep, splitAt, startNodes, test, text } from '@base-kv/sim/nodes'
 import { until } from '@base-kv/test-kit'
-import { checkKey, KvCommand } from '../src/index.ts'
+import { KvCommand } from '../src/index.ts'
 import { loneCoprocessor } from './lone-coprocessor.ts'
 
 const badRequest = { code: 'BadRequest', applied: 'no' }
@@ -207,28 +207,6 @@ test('renew lengthens or shortens a TTL, and keeps the revision', async () => {
   expect(await pairs(client.scan())).toEqual(['forever=v'])
 })
 
-test('level 3 refuses what needs level 4, and its transactions still commit', async () => {
-  const cluster = new NodeCluster(3, { settings: noBalancers })
-  for (const node of cluster.nodes) node.supportedLevel = 3
-  await Promise.all(cluster.nodes.map((node) => node.start()))
-  const { client } = cluster
-  await client.put('k', '0', { ttlMs: 60_000 })
-  await until('the range is upgraded', () => cluster.nodes.every(({ range }) => range.level === 3))
-  for (const call of [
-    () => client.transact((tx) => tx.count()),
-    () => client.batch([{ increment: { key: 'k' } }]),
-    async () => client.renew(await client.getEntry('k'), { ttlMs: 5_000 }),
-  ])
-    await expect(call()).rejects.toMatchObject({ code: 'Unimplemented', message: expect.stringContaining('upgrade') })
-  await times(8, () => client.transact(async (tx) => tx.put('k', String(Number(text(await tx.get('k'))) + 1))))
-  expect(await client.getText('k')).toBe('8')
-  const losing = async (tx) => (await tx.get('a'), await tx.get('k'), client.put('k', ''))
-  await expect(client.transact(losing, { attemptsMax: 1 })).rejects.toThrow('on the key k')
-  const lock = await client.lock('lock', { ttlMs: 50_000 })
-  await expect(lock.renew({ ttlMs: 1_000 })).rejects.toMatchObject({ code: 'Unimplemented' })
-  expect(lock.validForMs).toBeGreaterThan(40_000)
-})
-
 test('a gRPC batch takes increments, and no operation has an increment beside other fields', async () => {
   const cluster = await start('m')
   const { client, nodes } = cluster
@@ -309,12 +287,4 @@ test.each([
     })
   await expect(run(() => {})).rejects.toMatchObject({ code })
   expect(await run(() => client.delete('flag'))).toBe('ran again')
-})
-
-test('a node explains the refusal of a leader that does not know span checks', async () => {
-  const cluster = await start()
-  const [node] = cluster.nodes
-  node.gateway.execute = (_, reply) => reply(checkKey(''))
-  const body = v1.TxnRequest.encode({ checks: [{ span: {} }] }).finish()
-  await expect(cluster.channel(node).unary('/basekv.v1.KV/Txn', body)).rejects.toMatchObject({ code: 'Unimplemented' })
 })

@@ -1,9 +1,9 @@
-/** What watches share with release 0.1.0: cursors, and the effect of commands at level 2. */
+/** What earlier releases have stored for watches: cursors, and log entries at a low level. */
 import { expect, test } from '@jest/globals'
 import { KvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { DetachedRecords, type RangeWriter } from '@base-kv/range'
-import { END, toBoundary, toMark } from '../src/spans.ts'
+import { END, markToWire, toBoundary } from '../src/spans.ts'
 import { KvState } from '../src/state/kv-state.ts'
 import { decodeCursor, encodeCursor, UNSCANNED } from '../src/watch/cursor.ts'
 import { commandOf } from '../src/commands/table.ts'
@@ -14,22 +14,19 @@ const scanning = {
   epoch: '1',
   marks: [{ ...watched, counter: 9 }],
   unscanned: [{ start: 'm', end: 'z', counter: 7 }],
-  isInterleaved: false,
 }
 const oldMarks = [
   { start: 'a', end: 'm', counter: 9 },
   { start: 'm', end: 'z', counter: UNSCANNED },
 ]
 
-test('an old node can resume the initial keys, unless changes were delivered among them', () => {
-  const { epoch, marks } = v1.WatchCursor.decode(encodeCursor(scanning, null))
-  expect({ epoch, marks: marks.map(toMark) }).toEqual({ epoch: '1', marks: oldMarks })
-  const interleaved = { ...scanning, isInterleaved: true }
-  expect(v1.WatchCursor.decode(encodeCursor(interleaved, null)).epoch).not.toBe('1')
-  expect(decodeCursor(encodeCursor(interleaved, null), watched)).toEqual(interleaved)
+test.each(['1', '1/interleaved'])('a cursor of release 0.8.0 with the epoch %s resumes the initial keys', (epoch) => {
+  const [marks, followed, unscanned] = [oldMarks, scanning.marks, scanning.unscanned].map((all) => all.map(markToWire))
+  expect(decodeCursor(v1.WatchCursor.encode({ epoch, marks, followed, unscanned }).finish(), watched)).toEqual(scanning)
+  expect(decodeCursor(encodeCursor(scanning, null), watched)).toEqual(scanning)
 })
 
-test('the cursor of an old node keeps its outstanding initial keys', () => {
+test('a cursor of release 0.1.0 keeps its outstanding initial keys', () => {
   const marks = oldMarks.map((mark) => ({ span: toBoundary(mark), counter: mark.counter }))
   expect(decodeCursor(v1.WatchCursor.encode({ epoch: '1', marks }).finish(), watched).marks).toEqual(oldMarks)
 })

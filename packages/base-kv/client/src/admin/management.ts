@@ -235,7 +235,7 @@ function unanswered(error: KvError, refusal: KvError | null): KvError {
 }
 
 /**
- * Names the stores that a node referred to by ID, because it runs an earlier release or has not met their nodes. Use it only
+ * Names the stores that a node referred to by ID, because it has not met their nodes. Use it only
  * for management errors, which never quote keys.
  */
 export function inNodeNames(error: KvError, description: ClusterDescription): KvError {
@@ -267,5 +267,7 @@ export function checkReply(reply: v1.ManagementReply): v1.ManagementReply {
   const isKnown = (text: string): text is KvErrorCode => Object.hasOwn(errorCodes, text)
   throw new KvError(isKnown(code) ? code : 'OutcomeUnknown', message || `the node returned ${code}`, {
     ...(hint && { hint }),
+    // A management reply has no field for the reason.
+    ...(/ is already the leader\b/.test(message) && { reason: 'alreadyLeader' }),
   })
 }

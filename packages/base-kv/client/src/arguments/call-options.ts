@@ -1,6 +1,6 @@
 /**
  * The options that each kind of call accepts. An unknown one is refused if ignoring it would give a wrong result, as it
- * does for `NX` or `EX`. Any other only causes a warning, because programs written for release 0.1.0 may pass it.
+ * does for `NX` or `EX`. Any other only causes a warning.
  */
 import { KvError } from '@base-kv/base'
 import { isSignal } from './check-arguments.ts'

@@ -1,6 +1,6 @@
 /**
- * Converts arguments that do not have the declared type but have one clear meaning, with a process warning. JavaScript
- * programs written for release 0.1.0 depend on this. Anything else is left to the checks in check-arguments.ts.
+ * Converts arguments that do not have the declared type but have one clear meaning, with a process warning.
+ * Anything else is left to the checks in check-arguments.ts.
  */
 import { types } from 'node:util'
 import { KvError, type KvErrorCode, nearest } from '@base-kv/base'

@@ -13,8 +13,6 @@ const DIAL_WAIT_MS = 250
 export interface StreamNodesDeps {
   readonly router: Router
   readonly timers: Timers
-  /** Default: every node can serve the stream. */
-  isSuitable?(node: Node): boolean
 }
 
 export class StreamNodes {
@@ -36,7 +34,7 @@ export class StreamNodes {
     if (!this.#failed.has(preferred)) return preferred
     const untried = this.#untried().find(isOpen)
     if (untried) return untried
-    const node = [...this.#failed].find((one) => isOpen(one) && this.#isSuitable(one)) ?? preferred
+    const node = [...this.#failed].find(isOpen) ?? preferred
     this.leave(node, call)
     return node
   }
@@ -83,11 +81,7 @@ export class StreamNodes {
   }
 
   #untried(): Node[] {
-    return this.#deps.router.knownNodes().filter((node) => !this.#failed.has(node) && this.#isSuitable(node))
-  }
-
-  #isSuitable(node: Node): boolean {
-    return this.#deps.isSuitable?.(node) ?? true
+    return this.#deps.router.knownNodes().filter((node) => !this.#failed.has(node))
   }
 }
 

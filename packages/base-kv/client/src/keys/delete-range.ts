@@ -1,9 +1,10 @@
 /** Deletes by key and revision, so that a delayed request cannot delete what was written after the call returned. */
-import { KvError, limits, needsUpgrade, toKvError } from '@base-kv/base'
+import { KvError, limits, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { cancelledWrite } from '../abort.ts'
 import { checkFields, checkFlag, checkObject } from '../arguments/check-arguments.ts'
 import type { CallOptions } from '../options.ts'
+import { revisionOf } from './entry.ts'
 import { badRequest, type Request, write } from './request.ts'
 import { intervalOf, type KeySpan, type KeyValue, type ScanRange } from './scan.ts'
 
@@ -32,9 +33,9 @@ export async function deleteRange(span: DeleteSpan, { scan, send, onProgress }: 
     throw badRequest('the span covers every key', 'pass { all: true } to delete everything')
 
   let count = 0
-  const remove = async (items: KeyValue[]): Promise<void> => {
+  const remove = async (page: readonly KeyValue[]): Promise<void> => {
+    const items = page.map((item) => ({ key: item.key, revision: revisionOf(item) }))
     for (let first = items[0]; first; first = items[0]) {
-      if (first.revision === undefined) throw needsUpgrade('deleting a range')
       const reply = v1.RemoveReply.decode(
         await send(write('remove', first.key, v1.RemoveRequest.encode({ keys: items }).finish())),
       )

@@ -1,4 +1,4 @@
-import { needsUpgrade } from '@base-kv/base'
+import { KvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { Bytes } from '../options.ts'
 import { ownBytes } from './request.ts'
@@ -28,11 +28,18 @@ export function metadataOf({ revision, ttlMs, lease }: v1.GetReply.$Properties):
   return ttlMs == null ? { revision } : { revision, ttlMs }
 }
 
+/**
+ * The revision of a key that was read with its metadata.
+ * @throws KvError TryLater if it has none: during a rolling upgrade, a range can still answer at feature level 1
+ */
+export function revisionOf({ revision }: Pick<v1.GetReply.$Properties, 'revision'>): number {
+  if (revision == null) throw new KvError('TryLater', 'the range of this key has no revisions yet', { hint: 'retry' })
+  return revision
+}
+
 export function entryOf(key: Uint8Array, reply: v1.GetReply.$Properties): Entry | undefined {
   if (!reply.value) return undefined
-  const metadata = metadataOf(reply)
-  if (!metadata) throw needsUpgrade('revisions')
-  return { key: ownBytes(key), value: ownBytes(reply.value), ...metadata }
+  return { key: ownBytes(key), value: ownBytes(reply.value), ...metadataOf(reply), revision: revisionOf(reply) }
 }
 
 export const decodeEntry = (key: Uint8Array, reply: Uint8Array): Entry | undefined =>

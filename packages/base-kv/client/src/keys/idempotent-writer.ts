@@ -4,13 +4,13 @@ import { v1 } from '@base-kv/protocol'
 import { type RpcChannel, type WriteId, writeOnce } from '@base-kv/rpc'
 import { backOffMs, operationBackoff } from '../back-off.ts'
 import type { KeyAt } from './entry.ts'
-import { decodeIncrement, explainOldNode, incrementRequest } from './increment.ts'
+import { decodeIncrement, incrementRequest } from './increment.ts'
 import type { Bytes, ClientDeps, Lifetime } from '../options.ts'
 import { errorOf } from '../reply-error.ts'
 import { deleteRequest, type Request, type ValueLimit } from './request.ts'
-import { type AnyTransaction, encodeRenew, encodeTxn, explainRefusal, type TxnResult } from '../transactions/txn.ts'
+import { type AnyTransaction, encodeRenew, encodeTxn, type TxnResult } from '../transactions/txn.ts'
 
-/** A subset of `Client`. */
+/** A subset of `SnapshotClient`. */
 export interface KeyWriter {
   txn(transaction: AnyTransaction): Promise<TxnResult>
   delete(key: Bytes): Promise<void>
@@ -33,7 +33,7 @@ export interface IdempotentWriterDeps extends Pick<ClientDeps, 'clock' | 'timers
 
 const REPEAT_HINT = 'repeat the request with the same idempotency key'
 
-/** Executes one write. Its methods throw as those of `Client` do, but `applied` says nothing about other repeats. */
+/** Executes one write. Its methods throw as those of `SnapshotClient` do, but `applied` says nothing about other repeats. */
 export class IdempotentWriter implements KeyWriter {
   readonly #options: IdempotentWriterOptions
   readonly #deps: IdempotentWriterDeps
@@ -57,7 +57,7 @@ export class IdempotentWriter implements KeyWriter {
   }
 
   async increment(key: Bytes, delta = 1, options?: Pick<Lifetime, 'ttlMs'>): Promise<number> {
-    return decodeIncrement(await this.#write(incrementRequest(key, delta, options)).catch(explainOldNode))
+    return decodeIncrement(await this.#write(incrementRequest(key, delta, options)))
   }
 
   async renew(key: KeyAt, options?: Pick<Lifetime, 'ttlMs'>): Promise<boolean> {
@@ -78,7 +78,7 @@ export class IdempotentWriter implements KeyWriter {
     for (let mayBeApplied = false; ;) {
       const result = await this.#attempt(request, seen).catch(toKvError)
       if (!(result instanceof KvError) && !result.code) return result.reply ?? new Uint8Array()
-      const error = result instanceof KvError ? result : explainRefusal(request, errorOf(result))
+      const error = result instanceof KvError ? result : errorOf(result)
       const position = result instanceof KvError ? null : result.position
       if (error.code === 'OutcomeUnknown' && position != null) {
         // With a `seen` that was valid, the table may have evicted this very write.

@@ -1,4 +1,3 @@
-import { KvError, needsUpgrade } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { Bytes, CallOptions } from '../options.ts'
 import { type Request, write } from './request.ts'
@@ -16,8 +15,3 @@ export function incrementRequest(key: Bytes, delta: number, options: IncrementOp
 }
 
 export const decodeIncrement = (reply: Uint8Array): number => v1.IncrementReply.decode(reply).value
-
-/** A node of release 0.1.x cannot tell which operation it does not know. */
-export function explainOldNode(thrown: unknown): never {
-  throw thrown instanceof KvError && thrown.code === 'Unimplemented' ? needsUpgrade('increment') : thrown
-}

@@ -26,13 +26,11 @@ export interface Request {
   readonly isStale: boolean
   /** Every replica can answer it. */
   readonly anyReplica?: boolean
-  /** What it uses of feature level 4. */
-  readonly feature?: string | undefined
 }
 
 export type BatchOp = { readonly put: { key: Bytes; value: Bytes } & Lifetime } | { readonly delete: { key: Bytes } }
 
-/** An increment in a batch or transaction. See `Client.increment`. */
+/** An increment in a batch or transaction. See `SnapshotClient.increment`. */
 export interface IncrementOp {
   readonly increment: {
     readonly key: Bytes

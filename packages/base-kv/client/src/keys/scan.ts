@@ -17,7 +17,6 @@ import { SELECTOR } from '../arguments/call-options.ts'
 import { type KeyMetadata, metadataOf } from './entry.ts'
 import { checkObject, toBytes } from '../arguments/check-arguments.ts'
 import { coerceBound, coerceFlag, type FieldRules, reportUnknownFields } from '../arguments/coerce-arguments.ts'
-import type { Node } from '../connections/node.ts'
 import type { Bytes, ReadOptions } from '../options.ts'
 import { ownBytes, type Request, toWireConsistency } from './request.ts'
 import type { Router } from '../routing/router.ts'
@@ -117,7 +116,7 @@ export const scanPages = (
 ): AsyncGenerator<KeyValue[], void, undefined> =>
   (scan.limit <= SHORT_SCAN_KEYS ? pipelinedPages : streamedPages)(router, scan, options)
 
-/** One page, which may be empty. It fails with `Unimplemented` for a snapshot at a node before release 0.4.0. */
+/** One page, which may be empty. */
 export function pipelinedPage(
   router: Router,
   { span, limit, flags }: Scan,
@@ -140,13 +139,7 @@ async function* pipelinedPages(
   options: PageOptions,
 ): AsyncGenerator<KeyValue[], void, undefined> {
   for (let [rest, left] = [span, limit]; left > 0 && !isEmptySpan(rest);) {
-    const scan = { span: rest, limit: left, flags }
-    const page = await pipelinedPage(router, scan, options).catch(toKvError)
-    if (page instanceof KvError) {
-      if (page.code !== 'Unimplemented' || options.snapshot === undefined) throw page
-      return yield* streamedPages(router, scan, options)
-    }
-    const { items, next, isLast } = page
+    const { items, next, isLast } = await pipelinedPage(router, { span: rest, limit: left, flags }, options)
     const last = items.at(-1)?.key
     const border = last ?? next
     if (!border) return
@@ -157,7 +150,7 @@ async function* pipelinedPages(
   }
 }
 
-export async function* streamedPages(
+async function* streamedPages(
   router: Router,
   { span, limit: total, flags }: Scan,
   options: PageOptions,
@@ -169,14 +162,10 @@ export async function* streamedPages(
   let rest = span
   let left = total
   let pageSinceMs = router.nowMs
-  // The leader may have moved to a node of a release without snapshots. Any other node then reads for it.
-  const tried = new Set<Node>()
-  let standIn: Node | undefined
   while (!isEmptySpan(rest)) {
     const leftMs = pageSinceMs + options.timeoutMs - router.nowMs
     const first = reverse ? lastKeyBefore(rest.end) : rest.start
-    const node: Node = standIn ?? (await abortable(router.reach(first, isStale, Math.max(leftMs, 0)), signal))
-    standIn = undefined
+    const node = await abortable(router.reach(first, isStale, Math.max(leftMs, 0)), signal)
     const part = intersect(rest, router.routeOf(first)?.boundary ?? wholeKeySpace) ?? rest
     const scan = { ...part, ...flags, limit: left === Infinity ? 0 : left, consistency }
     const [path, request] =
@@ -209,13 +198,7 @@ export async function* streamedPages(
       // The limit is reached. On the wire, a limit of 0 would mean no limit.
       if (left <= 0) return
       if (signal?.aborted) throw cancelled(signal)
-      const error = toKvError(thrown)
-      if (snapshot !== undefined && error.code === 'Unimplemented') {
-        tried.add(node)
-        const others = router.book.all().map((address) => router.nodeAt(address))
-        standIn = others.find((one) => !tried.has(one) && one.state === 'open') ?? others.find((one) => !tried.has(one))
-      }
-      if (!standIn) await router.pauseAfter(error, pageSinceMs, options.timeoutMs)
+      await router.pauseAfter(toKvError(thrown), pageSinceMs, options.timeoutMs)
     } finally {
       stop.abort()
     }

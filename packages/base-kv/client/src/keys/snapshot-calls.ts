@@ -4,15 +4,7 @@ import { v1 } from '@base-kv/protocol'
 import { abortable, cancelled } from '../abort.ts'
 import type { CallOptions } from '../options.ts'
 import type { Router } from '../routing/router.ts'
-import {
-  type KeyValue,
-  type PageOptions,
-  pipelinedPage,
-  type Scan,
-  scanPages,
-  streamedPages,
-  toKeyValue,
-} from './scan.ts'
+import { type KeyValue, type PageOptions, pipelinedPage, type Scan, scanPages, toKeyValue } from './scan.ts'
 
 export interface SnapshotCallsDeps {
   readonly router: Router
@@ -63,16 +55,8 @@ export class SnapshotCalls {
       limit: 1,
       flags: { keysOnly: false, reverse: false, metadata },
     }
-    const reading = this.#reading(id, options)
-    try {
-      const [item] = (await pipelinedPage(this.#deps.router, scan, reading)).items
-      return item && toKeyValue(item)
-    } catch (thrown) {
-      if (toKvError(thrown).code !== 'Unimplemented') throw thrown
-      let found: KeyValue | undefined
-      for await (const page of streamedPages(this.#deps.router, scan, reading)) found = page[0]
-      return found
-    }
+    const [item] = (await pipelinedPage(this.#deps.router, scan, this.#reading(id, options))).items
+    return item && toKeyValue(item)
   }
 
   async renew(id: string): Promise<void> {
@@ -109,10 +93,6 @@ export class SnapshotCalls {
       if (!(reply instanceof KvError)) return reply
       // A node that was left for a new leader may still answer.
       onAbandoned?.(call)
-      if (reply.code === 'Unimplemented') {
-        const hint = 'run release 0.3.0 or later on every node'
-        throw new KvError('Unimplemented', 'a node runs a release that has no snapshots', { hint, cause: reply })
-      }
       // These calls change no keys, so their outcome is never unknown. An earlier refusal explains more than a timeout.
       const isSilent = reply.code === 'DeadlineExceeded' || reply.code === 'OutcomeUnknown'
       refusal = isSilent

@@ -1,8 +1,8 @@
 /** Snapshots: gets and scans of one instant, across ranges. */
-import { type Boundary, covers, keyAfter, KvError, limits, needsUpgrade, type Timers } from '@base-kv/base'
+import { type Boundary, covers, keyAfter, KvError, limits, type Timers } from '@base-kv/base'
 import { onAbort } from '../abort.ts'
 import { checkCallOptions, checkFields, checkObject } from '../arguments/check-arguments.ts'
-import type { Entry } from './entry.ts'
+import { type Entry, revisionOf } from './entry.ts'
 import type { Bytes, CallOptions, ReadOptions } from '../options.ts'
 import { badRequest, checkedKey, ownBytes } from './request.ts'
 import { checkScan, intervalOf, isEmptySpan, type KeySpan, type KeyValue, type Scan, type ScanRange } from './scan.ts'
@@ -103,8 +103,7 @@ class OpenSnapshot implements Snapshot {
 
   async getEntry(key: Bytes, options?: CallOptions): Promise<Entry | undefined> {
     const item = await this.#item(key, true, options)
-    if (item && item.revision === undefined) throw needsUpgrade('revisions')
-    return item as Entry | undefined
+    return item && { ...item, revision: revisionOf(item) }
   }
 
   async getText(key: Bytes, options?: CallOptions): Promise<string | undefined> {

@@ -8,7 +8,6 @@ import { reserveStream } from '../connections/long-streams.ts'
 import type { Bytes } from '../options.ts'
 import { badRequest, checkedKey, ownBytes } from '../keys/request.ts'
 import { StreamNodes } from '../connections/stream-nodes.ts'
-import type { Watch, WatchOptions, WatchSpan } from '../watch/watch.ts'
 
 export interface WaitOptions extends LockOptions {
   /**
@@ -18,19 +17,14 @@ export interface WaitOptions extends LockOptions {
   readonly waitMs?: number | undefined
 }
 
-export interface LockQueueDeps extends LeaseDeps {
-  watch(span: WatchSpan, options?: WatchOptions): Watch
-}
-
 /** A node answers every two seconds. */
 const SILENCE_TIMEOUT_MS = 12_000
 /** A node that has missed an answer may be cut off. */
 const LATE_MS = 3_000
 const REQUEST_MIN_MS = 1_000
-const WAITER_KEEP_MS = 10_000
 const WAIT_MAX_MS = 2 ** 31 - 1
 
-export async function lock(name: Bytes, options: WaitOptions, deps: LockQueueDeps): Promise<Lock> {
+export async function lock(name: Bytes, options: WaitOptions, deps: LeaseDeps): Promise<Lock> {
   checkCallOptions(options)
   const { waitMs, ...given } = options
   if (waitMs !== undefined && !(typeof waitMs === 'number' && waitMs >= 0))
@@ -89,7 +83,7 @@ function ignoreTransient(thrown: unknown): undefined {
 class Waiter {
   readonly #key: Uint8Array
   readonly #stop: AbortSignal
-  readonly #deps: LockQueueDeps
+  readonly #deps: LeaseDeps
   readonly #nodes: StreamNodes
   #ticket = 0
   /** Stays open while the lock is claimed, so that the next waiter is not notified yet. */
@@ -97,7 +91,7 @@ class Waiter {
   /** The call before a move. Ending it gives up the waiter's place, so it stays open until the next one is answered. */
   #left = new AbortController()
 
-  constructor(key: Uint8Array, stop: AbortSignal, deps: LockQueueDeps) {
+  constructor(key: Uint8Array, stop: AbortSignal, deps: LeaseDeps) {
     this.#key = key
     this.#stop = stop
     this.#deps = deps
@@ -123,7 +117,6 @@ class Waiter {
         const { replacement } = router
         if (replacement) throw replacement
         const error = toKvError(thrown)
-        if (error.code === 'Unimplemented') return this.#untilFree()
         const isSilent = error.code === 'Cancelled' || error.code === 'DeadlineExceeded'
         const reason = isSilent ? new KvError('TryLater', 'the node did not respond in time') : error
         // A new leader waits only briefly for the earlier waiters, so the pause must not grow with the time queued.
@@ -163,20 +156,5 @@ class Waiter {
     this.#left.abort()
     this.#left = call
     this.#call = new AbortController()
-  }
-
-  /** For nodes of release 0.1.x, which keep no queue. */
-  async #untilFree(): Promise<void> {
-    const watch = this.#deps.watch({ key: this.#key }, { initial: true, keepMs: WAITER_KEEP_MS, signal: this.#stop })
-    let isHeld = false
-    try {
-      for await (const { events, caughtUp } of watch.pages()) {
-        for (const { type } of events) isHeld = type === 'put'
-        if (caughtUp && !isHeld) return
-      }
-    } catch (thrown) {
-      const error = toKvError(thrown)
-      if (error.code !== 'HistoryLost' && !error.retry) throw error
-    }
   }
 }

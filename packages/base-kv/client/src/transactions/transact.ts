@@ -101,7 +101,7 @@ class Transact<T> {
       const { succeeded, conflict } =
         result.status === 'rejected' ? await this.#throwUnlessStale(run, result.reason) : await this.#commit(run, count)
       if (succeeded && result.status === 'fulfilled') return result.value
-      if (count >= attemptsMax) throw await this.#gaveUp(run, conflict?.key, count)
+      if (count >= attemptsMax) throw this.#gaveUp(run, conflict?.key, count)
       const isContended = conflict?.hasWaiters || count >= CONFLICTS_BEFORE_TURN
       const attemptMs = router.nowMs - startedMs
       const pin = isContended && (await this.#pin(run))
@@ -172,12 +172,9 @@ class Transact<T> {
     return true
   }
 
-  /** @param key the key of the last conflict, which ranges report from feature level 4 on */
-  async #gaveUp({ checks, reads }: Run<T>, key: Uint8Array | null | undefined, count: number): Promise<KvError> {
-    const replies = key ? [] : await Promise.allSettled(checks.map((check) => this.#send({ checks: [check] })))
-    const changed = key
-      ? reads.findLast((span) => contains(span, key))
-      : reads[replies.findIndex((reply) => reply.status === 'fulfilled' && !reply.value.succeeded)]
+  /** @param key the key of the last conflict */
+  #gaveUp({ reads }: Run<T>, key: Uint8Array | null | undefined, count: number): KvError {
+    const changed = key && reads.findLast((span) => contains(span, key))
     const last = changed ? `; the last conflict was on ${describeSpan(changed)}` : ''
     const refused = this.#refusal
       ? `; its commit was also refused with ${this.#refusal.code}: ${this.#refusal.message}`

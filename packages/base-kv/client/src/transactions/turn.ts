@@ -54,7 +54,7 @@ export class Turn {
 
   toWire(hasReads: boolean): v1.TxnTurn.$Properties {
     if (this.#isRefused) return OUT_OF_TURN
-    return hasReads ? { ticket: this.#ticket } : { ...OUT_OF_TURN, writeOnlyTicket: this.#ticket }
+    return hasReads ? { ticket: this.#ticket } : { writeOnlyTicket: this.#ticket }
   }
 
   /**

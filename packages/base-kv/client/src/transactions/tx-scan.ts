@@ -1,5 +1,6 @@
 /** A scan inside `transact`. It overlays the attempt's writes on the stored keys, and records the part that was read. */
-import { type Boundary, compareKeys, contains, keyAfter, needsUpgrade } from '@base-kv/base'
+import { type Boundary, compareKeys, contains, keyAfter } from '@base-kv/base'
+import { revisionOf } from '../keys/entry.ts'
 import { ownBytes } from '../keys/request.ts'
 import { isEmptySpan, type KeyValue, type Scan, type ScanRange, SHORT_SCAN_KEYS } from '../keys/scan.ts'
 import type { Seen, SeenKey } from './tx-span-checks.ts'
@@ -49,9 +50,8 @@ export class TxScan {
     for await (const [key, stored, write] of this.#merged()) {
       this.#deps.checkOpen()
       if (stored) {
-        if (stored.revision === undefined) throw needsUpgrade('a scan in a transaction')
         this.#deps.count(stored)
-        this.#seenKeys.push({ key, revision: stored.revision })
+        this.#seenKeys.push({ key, revision: revisionOf(stored) })
       }
       this.#seenSpan = flags.reverse ? { start: key, end: span.end } : { start: span.start, end: keyAfter(key) }
       const item = this.#item(key, stored, write)

@@ -1,5 +1,5 @@
 /** Validates and encodes transactions and renewals. A misspelled field is an error: it could drop a condition. */
-import { compareKeys, KvError, limits, needsUpgrade } from '@base-kv/base'
+import { compareKeys, KvError, limits } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { checkFields, checkObject, wrongType } from '../arguments/check-arguments.ts'
 import { type Entry, entryOf, type KeyAt } from '../keys/entry.ts'
@@ -118,13 +118,8 @@ export function encodeTxn(
   }).finish()
   checkSize(body.length)
   const home = parts.reduce((a, b) => (compareKeys(a.key, b.key) <= 0 ? a : b)).key
-  const feature = checks.some(({ span }) => span)
-    ? 'a scan or span check in a transaction'
-    : [...writes, ...otherwise].some(({ increment }) => increment)
-      ? 'an increment in a transaction or batch'
-      : undefined
   return {
-    request: { ...write('txn', home, body), isWrite: writes.length + otherwise.length > 0, feature },
+    request: { ...write('txn', home, body), isWrite: writes.length + otherwise.length > 0 },
     decode(bytes) {
       const reply = v1.TxnReply.decode(bytes)
       const entries = gets.map((key, index) => entryOf(key, reply.gets[index] ?? {}))
@@ -133,13 +128,6 @@ export function encodeTxn(
   }
 }
 
-/**
- * A node before release 0.4.0 takes a span check or an increment for an operation with an empty key, which this library
- * never sends.
- */
-export const explainRefusal = ({ feature }: Request, error: KvError): KvError =>
-  feature && error.reason === 'emptyKey' ? needsUpgrade(feature) : error
-
 /** @throws KvError BadRequest */
 export function encodeRenew(keyAt: KeyAt, newTtlMs?: number): { request: Request; decode(reply: Uint8Array): boolean } {
   const ttlMs = newTtlMs == null ? null : checkedTtl(newTtlMs)
@@ -147,11 +135,7 @@ export function encodeRenew(keyAt: KeyAt, newTtlMs?: number): { request: Request
   return {
     // Repeating a renewal is harmless, so it needs no request ID, unless it could undo a later change of the TTL.
     request: { ...write('renew', wire.key, v1.KeyAt.encode(wire).finish()), isWrite: ttlMs !== null },
-    decode(bytes) {
-      const reply = v1.RenewReply.decode(bytes)
-      if (reply.alive && ttlMs !== null && reply.ttlMs !== ttlMs) throw needsUpgrade('a renewal with a new TTL')
-      return reply.alive
-    },
+    decode: (bytes) => v1.RenewReply.decode(bytes).alive,
   }
 }
 

@@ -1,8 +1,7 @@
 /** A watch: one server stream at a time, resumed from the last cursor whenever it breaks. */
-import { isRetryableIfIdempotent, keyAfter, KvError, needsUpgrade, type Timers, toKvError } from '@base-kv/base'
+import { isRetryableIfIdempotent, keyAfter, KvError, type Timers, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { abortable, cancelled, delay, onAbort } from '../abort.ts'
-import { BoundaryNodes, NoBoundaries } from './boundary-nodes.ts'
 import { checkCallOptions, checkFields, checkFlag, checkObject, wrongType } from '../arguments/check-arguments.ts'
 import { reserveStream } from '../connections/long-streams.ts'
 import type { Node } from '../connections/node.ts'
@@ -66,7 +65,7 @@ export interface Watch extends AsyncIterable<WatchEvent> {
   /** Resolves once every later change is certain to be delivered. */
   readonly ready: Promise<void>
   /** False before `ready`, after the watch has ended, and while `onStatus` last reported a disconnection. */
-  readonly connected?: boolean
+  readonly connected: boolean
   pages(): AsyncIterable<WatchPage>
   /** Ends the iteration without an error. */
   close(): void
@@ -141,8 +140,7 @@ async function* receive(
   const { router, timers, status, outage } = deps
   onAbort(stop, reserveStream(router))
   const key = request.span?.start ?? null
-  const upgraded = request.boundaries ? new BoundaryNodes(router) : null
-  const nodes = new StreamNodes(key, { router, timers, isSuitable: (node) => upgraded?.isCandidate(node) ?? true })
+  const nodes = new StreamNodes(key, { router, timers })
   let refusal: KvError | undefined
   let { timeoutMs } = deps
   let sinceMs = router.nowMs
@@ -152,12 +150,11 @@ async function* receive(
     const body = v1.WatchRequest.encode(request).finish()
     const stream = node.longStream('/basekv.v1.KV/Watch', body, call.signal)[Symbol.asyncIterator]()
     const receiveNext = () => stream.next().finally(timers.after(leftMs(), () => call.abort()))
-    let awaitsBoundary = upgraded !== null
+    let awaitsBoundary = Boolean(request.boundaries)
     try {
       let next = await receiveNext().finally(timers.after(FIRST_PAGE_MS, () => nodes.leaveForLeader(node, call)))
       for (; !next.done; next = await receiveNext()) {
         const page = v1.WatchPage.decode(next.value)
-        upgraded?.check(node, page)
         request.cursor = ownBytes(page.cursor)
         timeoutMs = Number.POSITIVE_INFINITY
         refusal = undefined
@@ -183,7 +180,7 @@ async function* receive(
     let error: KvError
     try {
       const preferred = await abortable(router.reach(key, false, leftMs()), stop)
-      return yield* pagesFrom(nodes.choose(upgraded?.choose(preferred) ?? preferred, call), call)
+      return yield* pagesFrom(nodes.choose(preferred, call), call)
     } catch (thrown) {
       error = toKvError(thrown)
     } finally {
@@ -204,7 +201,6 @@ async function* receive(
 }
 
 function explain(error: KvError): KvError {
-  if (error.code === 'Unimplemented' && !(error instanceof NoBoundaries)) return needsUpgrade('watch')
   // A watch applies nothing, so its outcome is never unknown.
   return error.code === 'OutcomeUnknown' ? new KvError('Unreachable', error.message, { cause: error }) : error
 }

@@ -1,4 +1,4 @@
-/** The effect of each command at level 1. It must write exactly what release 0.1.0 writes: replicas of both may run together. */
+/** The effect of each command at level 1. Old logs hold such entries, so it must write exactly what release 0.1.0 wrote. */
 import { contains, KvError, sameBytes } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { type RangeWriter, unknownCommand } from '@base-kv/range'

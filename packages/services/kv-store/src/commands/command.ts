@@ -1,7 +1,7 @@
 /** What defines a command of kv.store, and the parts that several definitions share. */
 import { KvError, type Timers } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
-import { featureLevels, type RangeWriter } from '@base-kv/range'
+import type { RangeWriter } from '@base-kv/range'
 import type { Gateway, GatewayReply, GatewayRequest } from '@base-kv/server'
 import { type Key, keyBytes } from '@base-kv/storage'
 import { firstKey, type KvLimits, locked, outside } from '../kv-commands.ts'
@@ -16,10 +16,6 @@ import type { CommandClaim } from '../txn/wait-queue.ts'
 export interface Command {
   /** Its number in the log. */
   readonly kind: number
-  /** The lowest feature level that accepts it. */
-  readonly level: number
-  /** What a range below that level asks the user to upgrade for. */
-  readonly feature: string
   /** null if only nodes send it. */
   readonly request: ClientRequest | null
   /** See `Coprocessor.isAtomic`, `isUrgent`, `isRenewal` and `isBackgroundCommand`. */
@@ -31,8 +27,6 @@ export interface Command {
    * @throws if the body cannot be decoded
    */
   check(body: Uint8Array, limits: KvLimits): KvError | null
-  /** What the body uses of level 4, if the command itself is older. */
-  level4Feature?(body: Uint8Array): string | null
   /** Why the leader should not log it now. `apply` checks boundaries again. */
   admit(body: Uint8Array, leader: Leader): KvError | null
   /** The keys whose locks it waits for, in the range with this span. `apply` checks the locks again. */
@@ -68,7 +62,7 @@ export interface RequestDeps {
   readonly timers: Timers
 }
 
-/** A level 2 range at its leader, before a command is logged. */
+/** A range at its leader, before a command is logged. */
 export interface Leader {
   readonly span: Span
   /** Refuses a command that needs the time of a majority of voters until the leader has it. */
@@ -81,7 +75,7 @@ export interface Leader {
   proposingPrepare(claim: CommandClaim): void
 }
 
-/** A level 2 range while it applies one command. */
+/** A range while it applies one command. */
 export interface Applying {
   readonly state: KvState
   readonly pairs: RangeWriter
@@ -96,9 +90,6 @@ export interface Written {
 }
 
 export const NO_KEYS: readonly string[] = []
-
-export const LEVEL_1 = { level: featureLevels.keys, feature: 'keys' } as const
-export const LEVEL_2 = { level: featureLevels.transactions, feature: 'transactions, TTLs and locks' } as const
 
 /** A command that only nodes send, and that the leader logs as it is. */
 export const FROM_NODE = {

@@ -1,7 +1,6 @@
 /** The increment command: adds to the decimal integer in a key. */
 import { KvError, parseCounter } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
-import { featureLevels } from '@base-kv/range'
 import { MONOTONIC_TTL_MAX_MS } from '../expiry/quorum-clock.ts'
 import { checkKey, KvCommand } from '../kv-commands.ts'
 import { readKey } from '../request-readers.ts'
@@ -23,8 +22,6 @@ const ttlMsOf = (body: Uint8Array): number => v1.IncrementRequest.decode(body).t
 export const counterCommands: readonly Command[] = [
   {
     kind: KvCommand.increment,
-    level: featureLevels.increment,
-    feature: 'increment',
     request: { operation: 'increment', routingKey: readKey },
     traits: [],
     freesSpace: () => false,

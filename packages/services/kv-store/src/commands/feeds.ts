@@ -1,6 +1,6 @@
 /** The commands that register and drop the feeds of watches. `ReplicaPolls` admits registrations. */
 import { v1 } from '@base-kv/protocol'
-import { featureLevels } from '@base-kv/range'
+import { replayLevels } from '@base-kv/range'
 import { EMPTY, KvCommand, outside } from '../kv-commands.ts'
 import { clip, holds, markToWire, toKey, toSpan } from '../spans.ts'
 import { tooManyFeeds } from '../watch/feeds.ts'
@@ -8,8 +8,6 @@ import { type Command, decodes, FROM_NODE } from './command.ts'
 
 const FEED = {
   ...FROM_NODE,
-  level: featureLevels.watch,
-  feature: 'watch',
   traits: ['background'],
   check: decodes((body) => v1.WatchFeed.decode(body)),
   writes: () => [],
@@ -24,7 +22,7 @@ export const feedCommands: readonly Command[] = [
       const watched = toSpan(request.watched)
       const [part] = clip([watched], span)
       if (!part || !holds(part, toKey(request.key))) return outside()
-      const isLimited = state.level >= featureLevels.noFeedEviction && !state.feeds.has(watched)
+      const isLimited = state.level >= replayLevels.noFeedEviction && !state.feeds.has(watched)
       if (isLimited && state.feeds.fullnessWith([{ watched, floors: [part] }]) > 1) return tooManyFeeds()
       const mark = { ...part, counter: state.advance() }
       state.feeds.register(watched, request.keepMs, mark)

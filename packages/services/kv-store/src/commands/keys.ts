@@ -4,18 +4,9 @@ import { v1 } from '@base-kv/protocol'
 import { checkKey, checkValue, EMPTY, KvCommand, type KvLimits, type Sized } from '../kv-commands.ts'
 import { putSizes, readKey, readPut } from '../request-readers.ts'
 import { toKey } from '../spans.ts'
-import {
-  type Applying,
-  claimFirstKey,
-  type Command,
-  LEVEL_1,
-  onlyFirstKey,
-  refuseWrite,
-  writesFirstKey,
-} from './command.ts'
+import { type Applying, claimFirstKey, type Command, onlyFirstKey, refuseWrite, writesFirstKey } from './command.ts'
 
 const ONE_KEY = {
-  ...LEVEL_1,
   traits: [],
   admit: () => null,
   claim: claimFirstKey,

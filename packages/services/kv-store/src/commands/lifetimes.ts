@@ -1,24 +1,14 @@
 /** The commands that name keys at a revision: they renew them, or delete them unless they have changed. */
 import { v1 } from '@base-kv/protocol'
-import { featureLevels } from '@base-kv/range'
+import { replayLevels } from '@base-kv/range'
 import { checkKeysAt, checkTtl, EMPTY, KvCommand, locked, outside } from '../kv-commands.ts'
 import { holds, toKey } from '../spans.ts'
 import { expiryVersion, type KeyAt, lifetimeOf, readEntry, toKeyAt } from '../state/entry.ts'
-import {
-  type Applying,
-  type Command,
-  FROM_NODE,
-  leaderTime,
-  LEVEL_2,
-  NO_KEYS,
-  refuseWrite,
-  withTime,
-} from './command.ts'
+import { type Applying, type Command, FROM_NODE, leaderTime, NO_KEYS, refuseWrite, withTime } from './command.ts'
 
 const keysOf = (body: Uint8Array): v1.RemoveRequest['keys'] => v1.RemoveRequest.decode(body).keys
 
 const REMOVAL = {
-  ...LEVEL_2,
   ...FROM_NODE,
   check: (body) => checkKeysAt(keysOf(body)),
   writes: (body) => keysOf(body).map(({ key }) => ({ key: toKey(key), value: null })),
@@ -27,7 +17,6 @@ const REMOVAL = {
 
 export const lifetimeCommands: readonly Command[] = [
   {
-    ...LEVEL_2,
     kind: KvCommand.renew,
     request: { operation: 'renew', routingKey: (body) => v1.KeyAt.decode(body).key },
     traits: ['renewal'],
@@ -37,7 +26,6 @@ export const lifetimeCommands: readonly Command[] = [
       const request = v1.KeyAt.decode(body)
       return checkKeysAt([request]) ?? checkTtl(request.ttlMs ?? null)
     },
-    level4Feature: (body) => (v1.KeyAt.decode(body).ttlMs ? 'a renewal with a new TTL' : null),
     // The TTL is not known before apply, and may be long.
     admit: (_, leader) => leader.awaitClock(true),
     claim: (body) => ({ writes: NO_KEYS, reads: [toKey(v1.KeyAt.decode(body).key)] }),
@@ -55,8 +43,8 @@ export const lifetimeCommands: readonly Command[] = [
       const entry = readEntry(pairs, key)
       const oldTtlMs = entry?.revision === revision ? lifetimeOf(entry)?.ttlMs : 0
       if (!entry || !oldTtlMs) return EMPTY
-      // A leader of an earlier release logs the field, and ignores it.
-      const ttlMs = (state.level >= featureLevels.renewWithTtl && request.ttlMs) || oldTtlMs
+      // An entry that was logged below this level can have the field, which then had no effect.
+      const ttlMs = (state.level >= replayLevels.renewWithTtl && request.ttlMs) || oldTtlMs
       const lifetime = { ttlMs, deadlineMs: leaderTime(body) + ttlMs, renewedAt: state.advance(), lease: null }
       state.store(pairs, key, entry.value, revision, lifetime)
       return v1.RenewReply.encode({ alive: true, ttlMs }).finish()

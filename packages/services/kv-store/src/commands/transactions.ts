@@ -1,5 +1,5 @@
 /** The commands that write several keys atomically. If the keys span ranges, the leader's node runs two-phase commit. */
-import { KvError, limits, needsUpgrade, toKvError } from '@base-kv/base'
+import { KvError, limits, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { GatewayReply, GatewayRequest } from '@base-kv/server'
 import { keyBytes } from '@base-kv/storage'
@@ -19,12 +19,11 @@ import {
   evaluatedKeys,
   hasLongTtl,
   keysOf,
-  level4FeatureOf,
   valuesRead,
   onlyDeletes,
   type RoutedTxn,
 } from '../txn/txn.ts'
-import { type Command, leaderTime, LEVEL_1, LEVEL_2, type RequestDeps, withTime, yieldedTurn } from './command.ts'
+import { type Command, leaderTime, type RequestDeps, withTime, yieldedTurn } from './command.ts'
 
 const batchOf = (body: Uint8Array): RoutedTxn => decodeTxn(KvCommand.batch, body)
 const txnOf = (body: Uint8Array): RoutedTxn => decodeTxn(KvCommand.txn, body)
@@ -45,7 +44,6 @@ const atomic = (
 
 export const transactionCommands: readonly Command[] = [
   {
-    ...LEVEL_1,
     ...atomic(batchOf),
     kind: KvCommand.batch,
     request: {
@@ -62,7 +60,6 @@ export const transactionCommands: readonly Command[] = [
     },
   },
   {
-    ...LEVEL_2,
     ...atomic(txnOf),
     kind: KvCommand.txn,
     request: { operation: 'txn', routingKey: homeOfTxn, execute: executeTxn },
@@ -70,7 +67,6 @@ export const transactionCommands: readonly Command[] = [
       leaderTime(body)
       return checkTxn(txnOf(body), body.length, kvLimits)
     },
-    level4Feature: (body) => level4FeatureOf(txnOf(body).txn),
     reads: (body) => valuesRead(txnOf(body).txn),
     readKeys: (body) => evaluatedKeys(txnOf(body).txn),
     // Also fails a transaction that would skip the queue for a lock or a turn.
@@ -141,11 +137,7 @@ function homeOfTxn(body: Uint8Array): Uint8Array | KvError {
 /** First verifies the leases that the transaction names. If one ends afterwards, its keys expire as usual. */
 function executeTxn(request: GatewayRequest, reply: GatewayReply, { gateway, timers }: RequestDeps): void {
   const { txn } = txnOf(request.body)
-  const answer = preferringRecorded(gateway, request, (error, response, position) => {
-    // This node has checked the keys, so a leader that finds an empty one does not know the operation.
-    const feature = error?.reason === 'emptyKey' && level4FeatureOf(txn)
-    reply(feature ? needsUpgrade(feature) : error, response, position)
-  })
+  const answer = preferringRecorded(gateway, request, reply)
   const execute = (): void => gateway.execute(request, correctingTtls(gateway, timers, request, answer))
   const leases = bothBranches(txn).flatMap(({ lease }) => lease ?? [])
   // Synchronous where possible, to keep the order of a pipeline's operations.
@@ -160,6 +152,6 @@ function executeTxn(request: GatewayRequest, reply: GatewayReply, { gateway, tim
   verify().then(execute, (thrown: unknown) => answer(toKvError(thrown)))
 }
 
-/** No revision is below 0. A replica of any release evaluates this check, so the queue itself need not be replicated. */
+/** No revision is below 0. Every replica evaluates this check, so the queue itself need not be replicated. */
 const failingCheck = (key: string): Uint8Array =>
   v1.TxnRequest.encode({ checks: [{ key: keyBytes(key), relation: v1.TxnCheck.Relation.LT, revision: 0 }] }).finish()

@@ -1,16 +1,14 @@
 /** The steps of a transaction that spans ranges. docs/internals/transactions.md describes them. */
 import { KvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
-import { featureLevels } from '@base-kv/range'
 import { KvCommand } from '../kv-commands.ts'
 import { abort, decide, finish, forget, prepare, preparedPart } from '../txn/txn-apply.ts'
 import { amendIntent, decodeDecision, decodeIntent, encodeIntent } from '../txn/txn-table.ts'
 import { bothBranches, deletedKeys, evaluatedKeys, hasLongTtl, onlyDeletes, valuesRead } from '../txn/txn.ts'
 import { prepareClaim } from '../txn/wait-queue.ts'
-import { type Command, decodes, FROM_NODE, LEVEL_2, yieldedTurn } from './command.ts'
+import { type Command, decodes, FROM_NODE, yieldedTurn } from './command.ts'
 
 const DECISION = {
-  ...LEVEL_2,
   ...FROM_NODE,
   check: decodes(decodeDecision),
   // The writes were counted at the prepare.
@@ -44,14 +42,9 @@ const PREPARE = {
 } satisfies Partial<Command>
 
 export const twoPhaseCommands: readonly Command[] = [
-  { ...PREPARE, ...LEVEL_2, kind: KvCommand.prepare },
-  // A kind of its own, because a leader of an earlier release would log a prepare without examining it.
-  {
-    ...PREPARE,
-    level: featureLevels.extendedTransactions,
-    feature: 'a span check or an increment in a transaction',
-    kind: KvCommand.prepareLevel4,
-  },
+  { ...PREPARE, kind: KvCommand.prepare },
+  // With a span check or an increment. A leader of release 0.8.0 refuses this kind below level 4.
+  { ...PREPARE, kind: KvCommand.prepareLevel4 },
   {
     ...DECISION,
     kind: KvCommand.decide,

@@ -4,10 +4,7 @@ import type { v1 } from '@base-kv/protocol'
 import type { RangeReader } from '@base-kv/range'
 import { type Span, toSpan } from '../spans.ts'
 
-/**
- * What a waiter for a turn does with its keys. A waiter that does not say, as in release 0.4.0, may read its key or a span
- * that starts there.
- */
+/** What a waiter for a turn does with its keys. A waiter that does not say may read its key or a span that starts there. */
 export type TurnRole = 'reads' | 'onlyWrites' | 'unknown'
 
 export interface WaitTerms {

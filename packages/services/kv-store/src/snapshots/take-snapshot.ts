@@ -85,15 +85,7 @@ async function locate(
     const next = toSpan(location.boundary).end
     return next < end ? [location, ...(await walk(next, end))] : [location]
   }
-  try {
-    return (await Promise.all(starts.map((key, at) => walk(key, starts[at + 1] ?? span.end)))).flat()
-  } catch (thrown) {
-    const { code } = toKvError(thrown)
-    if (code !== 'BadRequest' && code !== 'Unimplemented') throw thrown
-    throw new KvError('Unimplemented', 'a range of the snapshot is led by a node whose release has no snapshots', {
-      hint: 'run release 0.3.0 or later on every node',
-    })
-  }
+  return (await Promise.all(starts.map((key, at) => walk(key, starts[at + 1] ?? span.end)))).flat()
 }
 
 interface Attempt {

@@ -1,5 +1,5 @@
 /**
- * What a level 2 range replicates beside its pairs: the counter, transactions in progress, feeds and history.
+ * What a range replicates beside its pairs: the counter, transactions in progress, feeds and history.
  * It is loaded from the service records and writes every change through to them.
  *
  * Invariant: the counter of the range that holds a key never falls, and is at least the key's revision.

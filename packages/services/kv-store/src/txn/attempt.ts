@@ -15,7 +15,7 @@ import type { Contention } from './contention.ts'
 import { divideTxn, type Part, partIndex } from './parts.ts'
 import { failedSpanCheck } from './span-checks.ts'
 import { type Decision, encodeIntent, type TxnId } from './txn-table.ts'
-import { level4FeatureOf, NO_TXN, partOf, type RoutedTxn, type Txn } from './txn.ts'
+import { hasSpanOrIncrement, NO_TXN, partOf, type RoutedTxn, type Txn } from './txn.ts'
 
 /** Bounds the replies in flight: each of them can be as large as the limit for the whole transaction. */
 const READING_PARTS_MAX = 32
@@ -142,7 +142,7 @@ export class Attempt {
   async #preparePart(key: string, part: Txn, isInKeyOrder: boolean): Promise<Part[]> {
     const { caller, contention } = this.#deps
     const body = encodeIntent({ id: this.id, txn: part, nowMs: 0, turn: this.#options.turn })
-    const kind = level4FeatureOf(part) ? KvCommand.prepareLevel4 : KvCommand.prepare
+    const kind = hasSpanOrIncrement(part) ? KvCommand.prepareLevel4 : KvCommand.prepare
     let reply: v1.TxnPrepared
     try {
       const maxWaitMs = isInKeyOrder ? 0 : contention.shortWaitMs

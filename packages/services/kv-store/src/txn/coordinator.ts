@@ -65,8 +65,8 @@ export class TxnCoordinator {
    * attempt would only wait for the first one's locks, and then take them from other transactions.
    */
   async execute(request: GatewayRequest, reply: GatewayReply): Promise<void> {
-    if (!request.stamp) return this.#execute(request, reply)
-    const id = `${request.stamp.client}${request.stamp.sequence}`
+    if (!request.requestId) return this.#execute(request, reply)
+    const id = `${request.requestId.client}${request.requestId.sequence}`
     const replies = this.#replies.get(id)
     if (replies) return void replies.push(reply)
     const own = [reply]
@@ -94,7 +94,7 @@ export class TxnCoordinator {
       else if (error.applied === 'no') this.aborted.other++
       this.#running.delete(txnName(id))
       // Success does not prove that this attempt committed. Only the stored decision may drive the finish.
-      if (error || request.stamp?.isRetry) this.resolve(id, spans).catch(retryLater)
+      if (error || request.requestId?.isRetry) this.resolve(id, spans).catch(retryLater)
       reply(error, response, position)
     })
   }

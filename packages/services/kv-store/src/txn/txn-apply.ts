@@ -3,7 +3,7 @@ import { assert, compareKeys, KvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { SpansRanges } from '@base-kv/server'
 import { keyBytes, type VersionedValue } from '@base-kv/storage'
-import { featureLevels } from '@base-kv/range'
+import { replayLevels } from '@base-kv/range'
 import type { Applying } from '../commands/command.ts'
 import { EMPTY, locked, outside } from '../kv-commands.ts'
 import { holds, type Span, toBoundary } from '../spans.ts'
@@ -154,7 +154,7 @@ function evaluate({ pairs, state }: Applying, { txn, turn, nowMs }: Omit<Intent,
   }
   const counters = readCounters(pairs, txn)
   if (counters instanceof KvError) return counters
-  const takesTurns = turn && state.level >= featureLevels.extendedTransactions
+  const takesTurns = turn && state.level >= replayLevels.extendedTransactions
   if (takesTurns && turn.yieldsAt?.length)
     return { gets, counters, succeeded: false, conflict: { key: turn.yieldsAt, hasWaiters: true } }
   const failed = txn.checks.find((check) => !passes(check, readEntry(pairs, check.key)))

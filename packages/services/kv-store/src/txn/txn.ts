@@ -53,8 +53,8 @@ export const NO_TXN: Txn = { checks: [], spans: [], writes: [], otherwise: [], g
 
 const SMALLEST_KEY = '\0'
 
-// A span check or an increment leaves the key of its message empty, which earlier releases refuse. They ignore the new
-// field beside a key, so this release must apply such a command as they do.
+// A span check or an increment leaves the key of its message empty. Releases before 0.4.0 logged and ignored such a field
+// beside a key, and their entries must be applied in the same way.
 const isIncrement = ({ key, increment }: v1.TxnWrite.$Properties): boolean => Boolean(increment) && !key?.length
 const isSpanCheck = ({ key, span }: v1.TxnCheck.$Properties): boolean => Boolean(span) && !key?.length
 
@@ -176,10 +176,8 @@ export const evaluatedKeys = (txn: Txn): string[] =>
 export const deletedKeys = (txn: Txn): string[] =>
   bothBranches(txn).flatMap(({ key, value, delta }) => (value || delta !== undefined ? [] : key))
 
-export function level4FeatureOf(txn: Txn): string | null {
-  if (txn.spans.length > 0) return 'a scan or span check in a transaction'
-  return bothBranches(txn).some(({ delta }) => delta !== undefined) ? 'an increment in a transaction or batch' : null
-}
+export const hasSpanOrIncrement = (txn: Txn): boolean =>
+  txn.spans.length > 0 || bothBranches(txn).some(({ delta }) => delta !== undefined)
 
 /** The smallest span that holds all keys and spans; null if there are none. */
 export function extentOf(txn: Txn): Span | null {

@@ -125,7 +125,7 @@ export class BoundaryRounds {
       const reply = await ranges.fence(start, request).catch(retryableFence)
       if (reply instanceof Error || !reply.complete) await sleep(timers, RETRY_PAUSE_MS)
       else {
-        targets.push(...targetsOf(reply))
+        targets.push(...reply.undelivered.map(toMark))
         start = toSpan(reply.boundary).end
       }
     }
@@ -142,12 +142,6 @@ export class BoundaryRounds {
 /** The watch may have advanced while its fence waited. Only its polls can tell that it has lost history. */
 const retryableFence = (thrown: unknown): KvError =>
   thrown instanceof KvError && thrown.code === 'HistoryLost' ? thrown : retryable(thrown)
-
-/** A leader that does not know fences returns the undelivered events themselves. */
-const targetsOf = ({ undelivered, parts }: v1.WatchPolled): Mark[] => [
-  ...undelivered.map(toMark),
-  ...parts.map(({ mark, events }) => ({ ...toMark(mark), counter: events?.at(-1)?.position ?? 0 })),
-]
 
 const wireBytes = (pending: readonly KeyRevision[]): number =>
   pending.reduce((sum, { key }) => sum + 20 + key.length, 0)

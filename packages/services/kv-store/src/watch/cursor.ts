@@ -21,16 +21,14 @@ import {
 export const UNSCANNED = 0
 
 const MARKS_MAX = 16_384
-/** Appended to the epoch of a cursor that a node of release 0.1.x would resume wrongly, so that it reports HistoryLost. */
-const INTERLEAVED = '/interleaved'
+/** Applications store cursors, and releases up to 0.8.0 appended this to the epoch of some. */
+const INTERLEAVED = /\/interleaved$/
 
 export interface Cursor {
   readonly epoch: string
   readonly marks: readonly Mark[]
   /** Spans whose initial keys are outstanding, each with the counter at which the watch began there. */
   readonly unscanned?: readonly Mark[]
-  /** Changes were delivered before the last initial key. */
-  readonly isInterleaved?: boolean
 }
 
 /** The span that the events of a page came from. */
@@ -39,19 +37,13 @@ export interface PageSpan extends Span {
   readonly since?: number
 }
 
-export function encodeCursor(cursor: Cursor, span: PageSpan | null): Uint8Array {
-  const { epoch, marks, unscanned = [], isInterleaved = false } = cursor
-  const page = span && toBoundary(span)
-  if (unscanned.length === 0 && !span?.since)
-    return v1.WatchCursor.encode({ epoch, marks: marks.map(markToWire), page }).finish()
-  const oldMarks = unscanned.reduce((all, mark) => setMark(all, { ...mark, counter: UNSCANNED }), marks)
+export function encodeCursor({ epoch, marks, unscanned = [] }: Cursor, span: PageSpan | null): Uint8Array {
   return v1.WatchCursor.encode({
-    epoch: isInterleaved ? epoch + INTERLEAVED : epoch,
-    marks: oldMarks.map(markToWire),
-    page,
-    followed: marks.map(markToWire),
+    epoch,
+    marks: marks.map(markToWire),
+    page: span && toBoundary(span),
     unscanned: unscanned.map(markToWire),
-    pageSince: span?.since ?? 0,
+    pageSince: span?.since || null,
   }).finish()
 }
 
@@ -59,8 +51,7 @@ export function encodeCursor(cursor: Cursor, span: PageSpan | null): Uint8Array 
 export function decodeCursor(bytes: Uint8Array, watched: Span): Cursor {
   const wire = tryDecode(() => v1.WatchCursor.decode(bytes))
   if (wire instanceof KvError) throw badCursor('is malformed')
-  const isInterleaved = wire.epoch.endsWith(INTERLEAVED)
-  const epoch = isInterleaved ? wire.epoch.slice(0, -INTERLEAVED.length) : wire.epoch
+  const epoch = wire.epoch.replace(INTERLEAVED, '')
   const listed = wire.followed.length > 0 ? wire.followed : wire.marks
   if (!epoch || Math.max(listed.length, wire.unscanned.length) > MARKS_MAX) throw badCursor('is malformed')
   let marks = listed.map(toMark)
@@ -77,7 +68,7 @@ export function decodeCursor(bytes: Uint8Array, watched: Span): Cursor {
     } else marks = rewind(marks, page, key, wire.consumed.position ?? UNSCANNED)
   }
   if (![...marks, ...unscanned].every(({ counter }) => Number.isSafeInteger(counter))) throw badCursor('is malformed')
-  return { epoch, marks, unscanned, isInterleaved }
+  return { epoch, marks, unscanned }
 }
 
 /** Takes back the events after the given one. The events of a page are ordered by position and then by key. */

@@ -1,7 +1,7 @@
 /** The spans whose changes a range records, and from which counter on its history of each is complete. */
 import { KvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
-import { featureLevels, type ServiceRecords } from '@base-kv/range'
+import { replayLevels, type ServiceRecords } from '@base-kv/range'
 import { EMPTY } from '../kv-commands.ts'
 import {
   byKey,
@@ -178,7 +178,7 @@ export class Feeds {
   /** A watcher of an evicted feed gets HistoryLost. The leader avoids this by admitting only feeds that fit. */
   #evict(): void {
     // From this level on, only the leader decides which feeds to drop, because apply cannot know which have watchers.
-    if (this.#level() >= featureLevels.noFeedEviction) return
+    if (this.#level() >= replayLevels.noFeedEviction) return
     let bytes = 0
     for (const feed of this.#feeds.values()) bytes += keyBytesOf(feed)
     for (const feed of this.#feeds.values()) {

@@ -28,13 +28,11 @@ export class Progress implements Cursor {
   epoch: string
   marks: readonly Mark[]
   unscanned: readonly Mark[]
-  isInterleaved: boolean
 
-  constructor({ epoch, marks, unscanned = [], isInterleaved = false }: Cursor) {
+  constructor({ epoch, marks, unscanned = [] }: Cursor) {
     this.epoch = epoch
     this.marks = marks
     this.unscanned = unscanned
-    this.isInterleaved = isInterleaved
   }
 
   /** Whether every part of `span` has a counter after which all changes will be delivered. */
@@ -72,7 +70,6 @@ export class Progress implements Cursor {
     const mark = toMark(part.mark)
     const events = part.events ?? []
     this.marks = setMark(this.marks, mark)
-    this.isInterleaved ||= events.length > 0
     return { events, span: mark }
   }
 }

@@ -118,8 +118,7 @@ export class RangeCalls {
   report(span: Span, request: v1.WatchPoll.$Properties): void {
     const send = async ({ start, end }: Span): Promise<void> => {
       while (start < end) {
-        // A leader of release 0.1.x takes this for a poll, and rejects the counter without reading its history.
-        const marks = [markToWire({ start, end, counter: Number.MAX_SAFE_INTEGER })]
+        const marks = [markToWire({ start, end, counter: 0 })]
         const reply = await this.#query(start, v1.WatchPoll.encode({ ...request, marks, report: true }).finish())
         start = toSpan(reply.boundary).end
       }

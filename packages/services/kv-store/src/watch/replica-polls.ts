@@ -165,7 +165,6 @@ export class ReplicaPolls {
     return v1.WatchPolled.encode({ boundary: toBoundary(span) }).finish()
   }
 
-  /** Polls from nodes of release 0.1.x name no holder. They keep their feed, but writers do not wait for them. */
   #note({ watched: wire, holder, slowest, released }: v1.WatchPoll): Leadership {
     const leadership = this.#lead()
     const { feeds, writes, nowMs } = leadership

@@ -184,7 +184,7 @@ export const dataMutants: readonly Mutant[] = [
         package: 'kv-store',
         file: 'txn/coordinator.ts',
         find: 'kind: KvCommand.decide,',
-        replace: 'kind: KvCommand.decide, stamp: null,',
+        replace: 'kind: KvCommand.decide, requestId: null,',
       },
     ],
     seed: 7,

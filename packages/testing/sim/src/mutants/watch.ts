@@ -79,7 +79,7 @@ export const watchMutants: readonly Mutant[] = [
       {
         package: 'kv-store',
         file: 'watch/feeds.ts',
-        find: 'if (this.#level() >= featureLevels.noFeedEviction) return\n',
+        find: 'if (this.#level() >= replayLevels.noFeedEviction) return\n',
         replace: '',
       },
     ],
@@ -220,16 +220,6 @@ export const watchMutants: readonly Mutant[] = [
     scenario: 'mirrors that load under load are balanced, although one range is delivered late',
     edits: [{ package: 'kv-store', file: 'watch/undecided.ts', find: ' && this.#early === 0', replace: '' }],
     seed: 58,
-  },
-  {
-    id: 'old-leader-events-not-awaited',
-    bug: 'a round ignores the events with which an old leader answers a fence',
-    among: 'data-scenarios',
-    scenario: 'a mirror is balanced when leaders do not know fences',
-    edits: [
-      { package: 'kv-store', file: 'watch/boundary-rounds.ts', find: 'events?.at(-1)?.position ?? 0', replace: '0' },
-    ],
-    seed: 59,
   },
   {
     id: 'mirror-applies-pending',

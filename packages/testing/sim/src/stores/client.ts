@@ -146,7 +146,7 @@ export class Client {
     const attempt = ++asked.attempt
     asked.isInFlight = true
     const isWrite = asked.task.kind !== 'get' && asked.task.kind !== 'read'
-    const stamp: RequestId | null = isWrite
+    const requestId: RequestId | null = isWrite
       ? { client: this.#id, sequence: asked.sequence, seen: asked.seen, isRetry: asked.isTainted }
       : null
     let isAnswered = false
@@ -164,7 +164,7 @@ export class Client {
       if (!up?.gateway) return answer(new KvError('Unreachable', 'nobody listens there'))
       const { kind, body } = encode(asked)
       up.gateway.execute(
-        { store: SERVICE, key, write: isWrite, kind, consistency: 0, body, stamp },
+        { store: SERVICE, key, write: isWrite, kind, consistency: 0, body, requestId },
         (error, response, position) => {
           if (!up.effect() || this.#loses('replyLost')) return
           if (!error && isWrite) coverage.add('acknowledged')

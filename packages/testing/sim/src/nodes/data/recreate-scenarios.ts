@@ -85,15 +85,15 @@ export const recreateScenarios: Record<string, Scenario> = {
   async 'a re-created range issues higher revisions and does not apply a retry again'(cluster, [first, , third]) {
     await confineTo(cluster, third)
     const put = v1.PutRequest.encode({ key: bytes('i'), value: bytes('once') }).finish()
-    const stamp = { client: clientIdAt(Buffer.alloc(16, 1), 0), sequence: 1, seen: 0, isRetry: false }
-    await command(cluster, 'i', KvCommand.put, put, stamp)
+    const requestId = { client: clientIdAt(Buffer.alloc(16, 1), 0), sequence: 1, seen: 0, isRetry: false }
+    await command(cluster, 'i', KvCommand.put, put, requestId)
     const write = () => cluster.client.txn({ writes: [{ put: { key: 'h', value: 'x' } }] })
     const before = await write()
     await lose(third)
     await recreate(first, third)
     const after = await write()
     expectEqual('the revision rose', after.revision > before.revision, true)
-    const retried = await outcomeOf(command(cluster, 'i', KvCommand.put, put, { ...stamp, isRetry: true }))
+    const retried = await outcomeOf(command(cluster, 'i', KvCommand.put, put, { ...requestId, isRetry: true }))
     expectEqual('the retry', retried, 'OutcomeUnknown')
   },
 

@@ -64,9 +64,9 @@ export function command(
   key: string,
   kind: number,
   body: Uint8Array,
-  stamp: GatewayRequest['stamp'] = null,
+  requestId: GatewayRequest['requestId'] = null,
 ): Promise<Uint8Array> {
-  const request = { store: 'kv.store', key: bytes(key), write: true, kind, consistency: 0, body, stamp }
+  const request = { store: 'kv.store', key: bytes(key), write: true, kind, consistency: 0, body, requestId }
   return new Promise((resolve, reject) => {
     node
       ?.run(() => node.gateway.execute(request, (error, reply) => (reply ? resolve(reply) : reject(error))))

@@ -132,8 +132,8 @@ export const txnScenarios: Record<string, Scenario> = {
   async 'concurrent and later attempts of one request are applied once'(cluster) {
     const body = v1.TxnRequest.encode({ writes: writesOf(['a', 'x']) }).finish()
     const attempt = async (isRetry: boolean) => {
-      const stamp = { client: clientIdAt(Buffer.alloc(16, 1), 0), sequence: 1, seen: 0, isRetry }
-      return v1.TxnReply.decode(await command(cluster, 'a', KvCommand.txn, body, stamp)).revision
+      const requestId = { client: clientIdAt(Buffer.alloc(16, 1), 0), sequence: 1, seen: 0, isRetry }
+      return v1.TxnReply.decode(await command(cluster, 'a', KvCommand.txn, body, requestId)).revision
     }
     await split(cluster, 'm')
     const [first, ...others] = await Promise.all([true, false].map(attempt))

@@ -114,23 +114,6 @@ export const watchBoundaryScenarios: Record<string, Scenario> = {
     await stop()
   },
 
-  async 'a mirror is balanced when leaders do not know fences'(cluster, nodes) {
-    await split(cluster, 'e', 'm', 't')
-    for (const node of nodes) {
-      interceptPolls(node, (poll) => {
-        const delayMs = delayLastRange(poll)
-        poll.fence = false
-        return delayMs
-      })
-    }
-    const { copy, states } = observe(cluster.client, ACCOUNTS)
-    await copy.ready
-    const stop = transfers(cluster.client)
-    for (let count = 0; count < 4; count++) await expectAdvances('under load', states)
-    await stop()
-    expectEqual('unbalanced states', unbalanced(states), [])
-  },
-
   async 'a mirror waits for an intent whose decision is unavailable, and writers do not wait for it'(cluster, nodes) {
     const { client } = cluster
     const [n1, n2, n3] = nodes
