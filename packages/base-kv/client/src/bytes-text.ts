@@ -31,4 +31,4 @@ const NOT_TEXT = /[^\P{Cc}\t\n\r]|[\u2028\u2029]|^(?:hex|base64):/u
  * output format must escape it.
  */
 export const showText = (bytes: Uint8Array): string =>
-  plainText(bytes, NOT_TEXT) ?? `hex:${Buffer.from(bytes).toString('hex')}`
+  plainText(bytes, NOT_TEXT) ?? `hex:${bytes.toHex()}`

@@ -227,7 +227,7 @@ export class Gateway {
 
   /** Makes `queryAt` answer this kind of query whatever its key, also if the store has no replica. */
   addStoreQuery(service: string, kind: number, query: StoreQuery): void {
-    this.#storeQueries.set(service, (this.#storeQueries.get(service) ?? new Map()).set(kind, query))
+    this.#storeQueries.getOrInsertComputed(service, () => new Map()).set(kind, query)
   }
 
   /** Boundary of the key's range, or null if there is no local replica. */

@@ -52,8 +52,7 @@ export class ParkedOperations<T extends Parkable> {
     const { countMax, bytesMax } = this.#limits
     while (this.#all.size >= countMax) if (!this.#makeRoom(one, ({ members }) => members.size, 1)) return false
     while (this.#bytes + one.bytes > bytesMax) if (!this.#makeRoom(one, ({ bytes }) => bytes, one.bytes)) return false
-    const group = this.#groups.get(one.obstacle) ?? { members: new Set(), bytes: 0 }
-    this.#groups.set(one.obstacle, group)
+    const group = this.#groups.getOrInsertComputed(one.obstacle, () => ({ members: new Set(), bytes: 0 }))
     group.members.add(one)
     group.bytes += one.bytes
     this.#all.add(one)

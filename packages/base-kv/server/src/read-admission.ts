@@ -98,8 +98,7 @@ export class ReadAdmission {
     const consumer = consumerOf(read)
     const isModest = (this.#queues.get(consumer)?.reads.size ?? 0) < MODEST_MAX
     if (this.#waiting >= WAITING_MAX + (isModest ? MODEST_RESERVE : 0)) return resume(overloaded())
-    const queue: Queue = this.#queues.get(consumer) ?? { reads: new Set(), movedAtMs: this.#clock.monotonicMs() }
-    this.#queues.set(consumer, queue)
+    const queue = this.#queues.getOrInsertComputed(consumer, () => ({ reads: new Set(), movedAtMs: this.#clock.monotonicMs() }))
     queue.reads.add({ read, resume })
     queue.hasLackedRoom ||= consumer.hasRoomFor?.(limits.requestBytesMax) === false
     this.#waiting++

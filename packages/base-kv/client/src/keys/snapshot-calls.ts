@@ -30,8 +30,7 @@ export class SnapshotCalls {
   async open(span: Boundary, maxAgeMs: number, options: CallOptions = {}): Promise<string> {
     const request = v1.OpenSnapshotRequest.encode({ span, maxAgeMs }).finish()
     const { signal } = options
-    const abandoned = abandonedOpens.get(this.#deps.router) ?? new Set()
-    abandonedOpens.set(this.#deps.router, abandoned)
+    const abandoned = abandonedOpens.getOrInsertComputed(this.#deps.router, () => new Set())
     // The reply is awaited even after an abort, because only it tells which snapshot to close.
     const abandon = (call: Promise<Uint8Array>): void => {
       const closed: Promise<unknown> = call

@@ -53,9 +53,9 @@ export class TxSource {
    */
   async pin(spans: readonly ReadSpan[], isWide: boolean): Promise<'pinned' | 'busy' | 'refused'> {
     if (isWide || !spans.every(isOneKey) || !(await this.#fetch(spans.map(({ start }) => start)))) {
-      const holders = snapshotHolders.get(this.#client) ?? new Set<TxSource>()
+      const holders = snapshotHolders.getOrInsertComputed(this.#client, () => new Set())
       if (holders.size >= SNAPSHOTS_MAX) return 'busy'
-      snapshotHolders.set(this.#client, holders.add(this))
+      holders.add(this)
       const extent = extentOf(spans)
       const span = isWide ? enclosingPrefix(extent) : extent
       try {

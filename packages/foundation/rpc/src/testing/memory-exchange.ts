@@ -66,8 +66,7 @@ export function memoryExchange(
         (connected) => (served.get(to) === connected || !refuses(from, to) ? served.get(to) : undefined),
         () => channels.get(from)?.delete(channel),
       )
-      const others = channels.get(from) ?? new Set()
-      channels.set(from, others.add(channel))
+      channels.getOrInsertComputed(from, () => new Set()).add(channel)
       return channel
     },
     openPeerLink: (from, options) => openPeerLink(options, (to) => exchange.openChannel(from, to)),

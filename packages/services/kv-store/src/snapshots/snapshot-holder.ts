@@ -126,8 +126,7 @@ export class SnapshotHolder {
   }
 
   #budgetOf(range: object): PauseBudget {
-    const budget = this.#budgets.get(range) ?? new PauseBudget()
-    this.#budgets.set(range, budget)
+    const budget = this.#budgets.getOrInsertComputed(range, () => new PauseBudget())
     return budget
   }
 }

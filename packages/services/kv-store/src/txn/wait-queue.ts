@@ -202,8 +202,7 @@ export class WaitQueue {
     const { writes, reads } = waiter.claim
     const written = new Set(writes)
     for (const key of new Set([...writes, ...reads])) {
-      const queue = this.#queues.get(key) ?? []
-      this.#queues.set(key, queue)
+      const queue = this.#queues.getOrInsertComputed(key, () => [])
       const at = firstIndex(queue, (place) => byAge(place.waiter, waiter) > 0)
       queue.splice(at, 0, { waiter, isWrite: written.has(key) })
     }
