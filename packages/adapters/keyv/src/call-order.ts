@@ -5,7 +5,11 @@
  *
  * A write that is still waiting takes over the later calls on its key, and only the last value is sent. A key therefore has at
  * most one waiting write, however fast it is written and however long the cluster is unavailable.
+ *
+ * Every key of a call with many keys enters the order at once, and its request then waits for room in that call's `Batch`.
+ * A single call on the key ends that wait, so that it does not wait for the other keys.
  */
+import type { Batch } from './batch.ts'
 import type { ClusterEntries, WriteOutcome } from './cluster-entries.ts'
 import { liveValue, type StoredValue } from './stored-value.ts'
 
@@ -14,12 +18,14 @@ type Prerequisite = Promise<unknown> | undefined
 
 interface WaitingWrite {
   /** The result of the last call that has joined it. Undefined is a deletion. */
-  latest: { readonly value: StoredValue | undefined }
+  latest: { readonly value: StoredValue | undefined; readonly batch: Batch | undefined }
   readonly outcome: Promise<WriteOutcome>
 }
 
 interface KeyCalls {
   readonly unfinished: Set<Promise<unknown>>
+  /** Each makes a request that is waiting for room in its batch. Null since the key has had a single call. */
+  queued: Set<() => void> | null
   /** The last write, until it has ended. */
   write?: Promise<unknown> | undefined
   /** The last write, until it is sent. */
@@ -37,20 +43,21 @@ export class CallOrder {
     this.#entries = entries
   }
 
-  async read(key: string): Promise<string | undefined> {
+  async read(key: string, batch: Batch | undefined): Promise<string | undefined> {
     if (this.#clear && !this.#keys.has(key)) return undefined
-    const calls = this.#callsOn(key)
+    const calls = this.#callsOn(key, batch)
     const { waiting, write } = calls
-    if (!waiting) return this.#start(key, calls, this.#turn(write ? [write] : []), () => this.#entries.read(key))
+    const send = (): Promise<string | undefined> => withRoom(calls, batch, 0, () => this.#entries.read(key))
+    if (!waiting) return this.#start(key, calls, this.#turn(write ? [write] : []), send)
     const { latest } = waiting
     const { refusal } = await waiting.outcome
     return refusal && latest === waiting.latest ? undefined : liveValue(latest.value?.text)
   }
 
   /** @param value undefined deletes the entry */
-  async write(key: string, value: StoredValue | undefined): Promise<WriteOutcome> {
-    const calls = this.#callsOn(key)
-    const own = { value }
+  async write(key: string, value: StoredValue | undefined, batch: Batch | undefined): Promise<WriteOutcome> {
+    const calls = this.#callsOn(key, batch)
+    const own = { value, batch }
     const previous = calls.waiting?.latest
     const write = calls.waiting ?? this.#addWrite(key, calls, own)
     write.latest = own
@@ -83,8 +90,11 @@ export class CallOrder {
 
   #addWrite(key: string, calls: KeyCalls, first: WaitingWrite['latest']): WaitingWrite {
     const turn = this.#turn([...calls.unfinished])?.finally(() => (calls.waiting = undefined))
-    const send = (): Promise<WriteOutcome> =>
-      this.#entries.write(key, (turn ? write.latest : first).value, { checksExistence: first.value === undefined })
+    const send = (): Promise<WriteOutcome> => {
+      const { value, batch } = turn ? write.latest : first
+      const checksExistence = first.value === undefined
+      return withRoom(calls, batch, value?.text.length ?? 0, () => this.#entries.write(key, value, { checksExistence }))
+    }
     const write: WaitingWrite = { latest: first, outcome: this.#start(key, calls, turn, send) }
     calls.write = write.outcome
     if (turn) calls.waiting = write
@@ -110,9 +120,16 @@ export class CallOrder {
     return call
   }
 
-  #callsOn(key: string): KeyCalls {
-    let calls = this.#keys.get(key)
-    if (!calls) this.#keys.set(key, (calls = { unfinished: new Set() }))
+  /** @param batch that of the new call, if it has one */
+  #callsOn(key: string, batch: Batch | undefined): KeyCalls {
+    const calls = this.#keys.getOrInsertComputed(key, () => ({
+      unfinished: new Set(),
+      queued: batch ? new Set() : null,
+    }))
+    if (!batch) {
+      for (const sendNow of calls.queued ?? []) sendNow()
+      calls.queued = null
+    }
     return calls
   }
 
@@ -120,5 +137,12 @@ export class CallOrder {
     return [...this.#keys.values()].flatMap(({ unfinished }) => [...unfinished])
   }
 }
+
+const withRoom = <Result>(
+  { queued }: KeyCalls,
+  batch: Batch | undefined,
+  characters: number,
+  request: () => Promise<Result>,
+): Promise<Result> => (batch && queued ? batch.send(request, characters, queued) : request())
 
 const whenSettled = (call: Promise<unknown>, run: () => void): void => void call.then(run, run)

@@ -2,12 +2,13 @@
  * The adapter implements the contract of Keyv 5, in which a write has a relative TTL. Keyv 6 wraps such an adapter, and
  * leaves namespaces to it only if it has `namespace` and all of the methods below, declared as `async`.
  *
- * Keyv 5's type `KeyvStoreAdapter` declares other results for four methods than this class has released. Each of them has an overload
- * that takes `never`: it satisfies that type, but no call selects it, and an override with the released signature still compiles.
+ * Keyv 5's type `KeyvStoreAdapter` declares other results for four methods than this class has. Each of them has an overload
+ * that takes `never`: it satisfies that type, but no call selects it, and an override with this class's signature still compiles.
  */
-import { KvError, limits } from '@base-kv/base'
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { KvError } from '@base-kv/base'
 import { type ClientOptions, openClient } from '@base-kv/client/internal'
-import { Batches, CONCURRENT_KEYS_MAX } from './batches.ts'
+import { Batch } from './batch.ts'
 import { CallOrder } from './call-order.ts'
 import { ClusterEntries, isRefusal, type StoreClient, type WriteOutcome } from './cluster-entries.ts'
 import { encodeValue, type StoredValue } from './stored-value.ts'
@@ -18,9 +19,6 @@ interface NewEntry {
   /** In milliseconds. */
   readonly ttl?: number | undefined
 }
-
-/** Keeps the values that one call writes at once below the client's limit on bytes. A character takes up to three. */
-const CONCURRENT_CHARACTERS_MAX = limits.pendingBytesMax / 8
 
 const sharedStoreError = (): KvError =>
   new KvError('BadConfig', 'another Keyv instance uses this store, and their entries would mix', {
@@ -37,7 +35,8 @@ export class KeyvBaseKv {
   readonly #ownClient: StoreClient | undefined
   readonly #entries: ClusterEntries
   readonly #order: CallOrder
-  readonly #batches = new Batches()
+  /** The call with many keys that is being made. It reaches each key through a method that a subclass may override. */
+  readonly #batches = new AsyncLocalStorage<Batch>()
   #isKeyv6 = false
   #namespace: string | undefined
   /** Whether a Keyv instance has taken this store. */
@@ -93,13 +92,13 @@ export class KeyvBaseKv {
   get<Result>(key: never): Promise<Result>
   get(key: string): Promise<string | undefined>
   async get(key: string): Promise<string | undefined> {
-    return this.#batches.hasUnstartedWrite(key) ? undefined : this.#order.read(this.#keyOf(key))
+    return this.#order.read(this.#keyOf(key), this.#batch)
   }
 
   getMany<Result>(keys: never): Promise<Result>
   getMany(keys: readonly string[]): Promise<(string | undefined)[]>
   async getMany(keys: readonly string[]): Promise<(string | undefined)[]> {
-    return this.#batches.read(keys, (key) => this.get(key))
+    return this.#forEach(keys, (key) => this.get(key))
   }
 
   async has(key: string): Promise<boolean> {
@@ -107,7 +106,7 @@ export class KeyvBaseKv {
   }
 
   async hasMany(keys: readonly string[]): Promise<boolean[]> {
-    return this.#batches.read(keys, (key) => this.has(key))
+    return this.#forEach(keys, (key) => this.has(key))
   }
 
   /** @throws KvError; after BadRequest or NoSpace, the entry has been deleted */
@@ -128,16 +127,7 @@ export class KeyvBaseKv {
   /** Not atomic. If a value is refused, its entry is deleted, and the others are stored before the call throws. */
   setMany(entries: readonly NewEntry[]): Promise<boolean[]>
   async setMany(entries: readonly NewEntry[]): Promise<boolean[]> {
-    const longest = entries.reduce((most, { value }) => Math.max(most, typeof value === 'string' ? value.length : 0), 1)
-    const concurrency = Math.min(CONCURRENT_KEYS_MAX, Math.ceil(CONCURRENT_CHARACTERS_MAX / longest))
-    const refusals: unknown[] = []
-    await this.#batches.write(entries, { keyOf: ({ key }) => key, concurrency }, ({ key, value, ttl }) =>
-      this.set(key, value, ttl).catch((thrown: unknown) => {
-        if (!isRefusal(thrown)) throw thrown
-        refusals.push(thrown)
-      }),
-    )
-    if (refusals.length > 0) throw refusals[0]
+    await this.#forEach(entries, ({ key, value, ttl }) => this.set(key, value, ttl))
     return entries.map(() => true)
   }
 
@@ -150,38 +140,45 @@ export class KeyvBaseKv {
   /** @returns for Keyv 6 whether each entry existed, and for earlier versions whether all did */
   deleteMany(keys: readonly string[]): Promise<boolean | boolean[]>
   async deleteMany(keys: readonly string[]): Promise<boolean | boolean[]> {
-    const deleted = new Set<string>()
-    const options = { keyOf: String, concurrency: CONCURRENT_KEYS_MAX }
-    await this.#batches.write(keys, options, async (key) => (await this.delete(key)) && deleted.add(key))
-    // A key that is named again no longer exists.
-    const existed = keys.map((key) => deleted.delete(key))
+    const existed = await this.#forEach(keys, (key) => this.delete(key))
     return this.#isKeyv6 ? existed : existed.every(Boolean)
   }
 
   /** Deletes the entries of this namespace. Not atomic. */
   async clear(): Promise<void> {
-    const cleared = this.#order.clear(this.#keyOf(''))
-    this.#batches.replaceAllUnstartedWrites(cleared)
-    await cleared
+    await this.#order.clear(this.#keyOf(''))
   }
 
   async *iterator(): AsyncGenerator<[key: string, value: string], void, undefined> {
     const prefix = this.#keyOf('')
-    await Promise.all([this.#batches.allEnded(), this.#order.writesEnded()])
+    await this.#order.writesEnded()
     yield* this.#entries.list(prefix)
   }
 
   /** Waits for the earlier calls. */
   async disconnect(): Promise<void> {
-    await Promise.all([this.#batches.allEnded(), this.#order.allEnded()])
+    await this.#order.allEnded()
     this.#ownClient?.close()
   }
 
   /** @param value undefined deletes the entry */
   #write(key: string, value: StoredValue | undefined): Promise<WriteOutcome> {
-    const outcome = this.#order.write(this.#keyOf(key), value)
-    this.#batches.replaceUnstartedWrite(key, outcome)
-    return outcome
+    return this.#order.write(this.#keyOf(key), value, this.#batch)
+  }
+
+  /** Makes all calls at once, and waits for all. A refused value is reported only if nothing else has failed. */
+  async #forEach<Item, Result>(items: readonly Item[], call: (item: Item) => Promise<Result>): Promise<Result[]> {
+    const batch = new Batch()
+    const calls = this.#batches.run(batch, () => items.map(async (item) => call(item)))
+    const results = await Promise.allSettled(calls)
+    batch.isEnded = true
+    for (const result of results) if (result.status === 'rejected' && !isRefusal(result.reason)) throw result.reason
+    return Promise.all(calls)
+  }
+
+  get #batch(): Batch | undefined {
+    const batch = this.#batches.getStore()
+    return batch?.isEnded ? undefined : batch
   }
 
   /** Escaping keeps the namespace `a/b` out of the namespace `a`. */

@@ -78,23 +78,32 @@ test.each([1, 2, 3, 4, 5])(
 )
 
 test.each([1, 2, 3])(
-  'large calls leave the last value of each key, and no read returns an older one, with seed %i',
+  'large calls give the results that they would give one after another, with seed %i',
   async (seed) => {
     const { store, requests, rounds } = start()
     const random = seededRandom(seed)
     const model = new Map<string, string>()
     const all = Array.from({ length: 600 }, (_, at) => `k${at}`)
+    // As Keyv 6 does, for which deleteMany reports each key.
+    void store.capabilities
     const calls: Promise<unknown>[] = []
-    for (let step = 0; step < 300; step++) {
+    for (let step = 0; step < 100; step++) {
       const [key, value] = [all[random.below(600)]!, `v${step}`]
       const keys = all.filter(() => random.below(3) > 0)
       const expected = model.get(key)
       const pick = [
-        () => store.get(key).then((actual) => expect([expected, undefined]).toContain(actual)),
+        () => store.get(key).then((actual) => expect(actual).toBe(expected)),
         () => (model.set(key, value), store.set(key, value)),
-        () => (model.delete(key), store.delete(key)),
+        () => (model.delete(key), store.delete(key).then((existed) => expect(existed).toBe(expected !== undefined))),
+        () => {
+          const values = keys.map((key) => model.get(key))
+          return store.getMany(keys).then((actual) => expect(actual).toEqual(values))
+        },
         () => store.setMany(keys.map((key) => (model.set(key, value), { key, value }))),
-        () => store.deleteMany(keys.map((key) => (model.delete(key), key))),
+        () => {
+          const existed = keys.map((key) => model.delete(key))
+          return store.deleteMany(keys).then((actual) => expect(actual).toEqual(existed))
+        },
       ][random.below(10)]
       if (pick) calls.push(pick())
       else if (random.below(30) === 0) calls.push((model.clear(), store.clear()))
@@ -199,10 +208,28 @@ test('a call does not wait for the other keys of a large call', async () => {
   const { store, requests, rounds } = start()
   void store.getMany(manyKeys)
   void store.setMany(manyKeys.map((key) => ({ key: `other ${key}`, value: '' })))
-  const sent = requests.length
-  void store.set('k9999', '')
-  expect(requests).toHaveLength(sent + 1)
-  expect([await store.get('other k9999'), requests.length]).toEqual([undefined, sent + 1])
+  expect(requests).toHaveLength(2 * 256)
+  const results = Promise.all([store.set('k9999', ''), store.get('other k9999')])
+  // The large calls' requests for these two keys, and then the two calls' own.
+  for (let round = 0; round < 2; round++) {
+    expect(requests).toHaveLength(2 * 256 + 2)
+    for (const one of requests.splice(-2)) one.apply()
+    await nextTurn()
+  }
+  expect(await results).toEqual([true, ''])
+  await rounds('apply')
+})
+
+test('a large call is bounded although an override waits before it calls super', async () => {
+  const { store, requests, rounds } = start(
+    class extends KeyvBaseKv {
+      override get = async (key: string) => (await nextTurn(), super.get(key))
+    },
+  )
+  void store.getMany(manyKeys.slice(0, 1_000))
+  await nextTurn()
+  await nextTurn()
+  expect(requests).toHaveLength(256)
   await rounds('apply')
 })
 

@@ -30,5 +30,4 @@ const NOT_TEXT = /[^\P{Cc}\t\n\r]|[\u2028\u2029]|^(?:hex|base64):/u
  * Formats a key or value so that `parseBytes` returns the same bytes. Unlike `showBytes`, text may span lines, so the
  * output format must escape it.
  */
-export const showText = (bytes: Uint8Array): string =>
-  plainText(bytes, NOT_TEXT) ?? `hex:${bytes.toHex()}`
+export const showText = (bytes: Uint8Array): string => plainText(bytes, NOT_TEXT) ?? `hex:${bytes.toHex()}`

@@ -98,7 +98,10 @@ export class ReadAdmission {
     const consumer = consumerOf(read)
     const isModest = (this.#queues.get(consumer)?.reads.size ?? 0) < MODEST_MAX
     if (this.#waiting >= WAITING_MAX + (isModest ? MODEST_RESERVE : 0)) return resume(overloaded())
-    const queue = this.#queues.getOrInsertComputed(consumer, () => ({ reads: new Set(), movedAtMs: this.#clock.monotonicMs() }))
+    const queue = this.#queues.getOrInsertComputed(consumer, () => ({
+      reads: new Set(),
+      movedAtMs: this.#clock.monotonicMs(),
+    }))
     queue.reads.add({ read, resume })
     queue.hasLackedRoom ||= consumer.hasRoomFor?.(limits.requestBytesMax) === false
     this.#waiting++

@@ -144,7 +144,13 @@ export class LockQueues {
 
   #queueOf(key: string): Queue {
     const createdMs = this.#deps.clock.monotonicMs()
-    const queue = this.#queues.getOrInsertComputed(key, () => ({ createdMs, waiters: [], byId: new Map(), isHeld: true, settledMs: 0 }))
+    const queue = this.#queues.getOrInsertComputed(key, () => ({
+      createdMs,
+      waiters: [],
+      byId: new Map(),
+      isHeld: true,
+      settledMs: 0,
+    }))
     this.#cancelTick ??= this.#deps.timers.after(TICK_MS, () => this.#tick())
     return queue
   }
