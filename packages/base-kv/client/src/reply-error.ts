@@ -1,4 +1,4 @@
-import { type ErrorReason, KvError, type KvErrorCode } from '@base-kv/base'
+import { KvError, type KvErrorCode, receivedReason } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 
 const codes: Readonly<Record<number, KvErrorCode>> = {
@@ -21,6 +21,6 @@ export function errorOf({ code, message, hint, reason }: v1.PipelineResult.$Prop
   if (reason === 'transactionTooLarge') hint = 'split the transaction'
   return new KvError(codes[code ?? 0] ?? 'OutcomeUnknown', message || `the node returned code ${code}`, {
     ...(hint && { hint }),
-    reason: reason as ErrorReason | undefined,
+    reason: receivedReason(reason),
   })
 }

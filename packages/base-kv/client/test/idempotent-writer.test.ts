@@ -54,7 +54,11 @@ class TestRange {
       this.table.settle()
       const outcome =
         answer instanceof KvError
-          ? { code: answer.retry ? v1.ReplyCode.TRY_LATER : v1.ReplyCode.OUTCOME_UNKNOWN, message: answer.message }
+          ? {
+              code: answer.retry ? v1.ReplyCode.TRY_LATER : v1.ReplyCode.OUTCOME_UNKNOWN,
+              message: answer.message,
+              reason: answer.reason,
+            }
           : { reply: answer }
       const results = [{ id: 1, ...outcome, position: isOld ? this.table.position : null }]
       return Buffer.from(v1.PipelineReply.encode({ results }).finish())

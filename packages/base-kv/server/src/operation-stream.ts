@@ -2,7 +2,7 @@
  * Forwards client operations over one bidirectional stream per peer, batched into frames and matched to replies by ID.
  * If the stream breaks, reads are retryable and writes already sent have an unknown outcome.
  */
-import { errorCodes, type ErrorReason, KvError, type KvErrorCode, limits, PendingMap } from '@base-kv/base'
+import { errorCodes, KvError, type KvErrorCode, limits, PendingMap, receivedReason } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { BidiHandler, ClientBidi, RpcChannel, ServiceTable } from '@base-kv/rpc'
 import { clientIdFromBytes, clientIdToBytes, type RequestId } from '@base-kv/range'
@@ -116,7 +116,7 @@ export class OperationStream {
 function errorFromWire(result: v1.ForwardResult.$Properties): KvError {
   const code = result.code && result.code in errorCodes ? (result.code as KvErrorCode) : 'InternalError'
   const message = result.message ?? ''
-  const reason = result.reason as ErrorReason | undefined
+  const reason = receivedReason(result.reason)
   return new KvError(code, message, { ...(result.hint && { hint: result.hint }), reason })
 }
 

@@ -143,3 +143,7 @@ export function toKvError(thrown: unknown): KvError {
   const message = thrown instanceof Error ? thrown.message : String(thrown)
   return new KvError('InternalError', message, { cause: thrown })
 }
+
+/** The error for a command or query that this release does not have. */
+export const unknownKind = (service: string, what: 'command' | 'query', kind: number): KvError =>
+  new KvError('BadRequest', `${service} has no ${what} ${kind}`, { reason: 'unknownKind' })

@@ -3,7 +3,7 @@
  * Unreachable), so the trailers `base-kv-code`, `base-kv-hint` and `base-kv-reason` carry the rest. A status without them
  * does not come from base-kv but, say, from a proxy, and proves nothing about whether the request was applied.
  */
-import { errorCodes, type ErrorReason, KvError, type KvErrorCode } from '@base-kv/base'
+import { errorCodes, KvError, type KvErrorCode, receivedReason } from '@base-kv/base'
 import grpc from '@grpc/grpc-js'
 
 const codeTrailer = 'base-kv-code'
@@ -35,7 +35,7 @@ export function kvErrorFromStatus(trailers: Headers): KvError | undefined {
   const code = text(trailers[codeTrailer])
   return new KvError(isCode(code) ? code : foreignCode(status), message, {
     ...(hint !== undefined && { hint: decodeText(hint) }),
-    reason: text(trailers[reasonTrailer]) as ErrorReason | undefined,
+    reason: receivedReason(text(trailers[reasonTrailer])),
   })
 }
 

@@ -190,7 +190,7 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
     const { events, link, serve } = await start({
       hello: () => {
         asked++
-        return { refused, node: 'b' }
+        return { refused, hostId: 'host-b', node: 'b' }
       },
     })
     await serve()

@@ -2,7 +2,7 @@
 import { type Clock, limits } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { DetachedRecords } from '@base-kv/range'
-import { getMany, keyBytes, type Values, type Pair, type PairMeta, type RangeView } from '@base-kv/storage'
+import { keyBytes, type Values, type Pair, type PairMeta, type RangeView } from '@base-kv/storage'
 import { type Checkpoint, requestedBy } from '../expiry/write-times.ts'
 import type { KvReplica, KvReplicaDeps } from '../kv-replica.ts'
 import { clip, compareText, firstIndex, holds, type Span, successor, toBoundary, toKey, toSpan } from '../spans.ts'
@@ -112,7 +112,7 @@ export class PinnedPart {
       const pairs = this.#overlay(stored ? [[key, stored]] : [], span, false)
       return v1.ScanPage.encode({ items: pairs.map(([, value]) => (keysOnly ? { key } : { key, value })) }).finish()
     }
-    const values = getMany(this.view, [key])
+    const values = this.view.getMany([key])
     return values instanceof Promise ? values.then(encode) : encode(values)
   }
 
