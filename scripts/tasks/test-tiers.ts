@@ -103,8 +103,8 @@ export const quickEndToEndFiles: readonly string[] = filesIn('test/e2e', [
 /** The long files of CI. The others run before a release, and when their subject changes. */
 export const longFilesInCi: readonly string[] = [
   // Compatibility.
-  ...filesIn('test/e2e', ['formats', 'rolling-upgrade', 'peer-encodings'], '.long'),
-  ...filesIn('test/e2e', ['mixed-brokers', 'mixed-snapshots', 'mqtt-released-broker', 'helm-chart'], '.long'),
+  ...filesIn('test/e2e', ['formats', 'rolling-upgrade'], '.long'),
+  ...filesIn('test/e2e', ['mixed-brokers', 'mqtt-released-broker', 'helm-chart'], '.long'),
   // Faults.
   ...filesIn('test/e2e', ['kill-points', 'chaos'], '.long'),
   ...filesIn('packages/testing/sim/test', ['nodes', 'planned'], '.long'),

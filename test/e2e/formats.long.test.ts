@@ -1,7 +1,7 @@
 /** The remaining fixtures of formats.test.ts. */
 import { basename } from 'node:path'
 import { test } from '@jest/globals'
-import { checkBackup, checkDataDirectory, checkFormat1, checkPartialBackup } from '../harness/format-checks.ts'
+import { checkBackup, checkDataDirectory, checkFormat1, checkPartialBackup, checkStoppedCluster } from '../harness/format-checks.ts'
 import { PREVIOUS_RELEASE, releasesSince } from '../harness/released.ts'
 
 /** The releases that have a folder of archives. */
@@ -16,16 +16,15 @@ function ofThisTier<T>(archives: T[], kindOf: (archive: T) => unknown): T[] {
 }
 
 const directories = [
-  { fixture: 'format-2', format: 2, level: 2 },
-  { fixture: 'format-3', format: 3, level: 2 },
-  { fixture: 'format-4', format: 4, level: 3 },
-  { fixture: 'format-4-journal', format: 4, level: 3 },
-  { fixture: 'format-5', format: 5, level: 4 },
-  { fixture: 'format-6', format: 6, level: 5 },
-  ...releases.map(({ version, format, level }) => ({ fixture: `${version}/format-${format}`, format, level })),
+  { fixture: 'format-2', level: 2 },
+  { fixture: 'format-3', level: 2 },
+  { fixture: 'format-4', level: 3 },
+  { fixture: 'format-4-journal', level: 3 },
+  { fixture: 'format-5', level: 4 },
+  { fixture: 'format-6', level: 5 },
+  ...releases.map(({ version, format, level }) => ({ fixture: `${version}/format-${format}`, level })),
   ...olderReleases.map(({ version, format, level }) => ({
     fixture: `${version}/format-${format}-journal`,
-    format,
     level,
   })),
 ]
@@ -43,15 +42,20 @@ const partialBackups = [
   ...releases.map(({ version, level }) => ({ fixture: `${version}/partial-backup`, level })),
 ]
 
-test('a format 1 data directory, killed with unflushed entries, opens intact and survives the upgrade', checkFormat1)
+test('a format 1 data directory, killed with unflushed entries, opens intact and is raised to level 5', checkFormat1)
+
+test.each(['0.1.0/three-nodes', '0.6.0/three-nodes'])(
+  '%s, with unequal logs, a merge and a repair in progress, raises itself with one node missing',
+  checkStoppedCluster,
+)
 
 test.each(ofThisTier(directories, ({ fixture }) => basename(fixture)))(
-  'the data directory $fixture, killed with unflushed entries and intents, opens intact and survives the upgrade',
+  'the data directory $fixture, killed with unflushed entries and intents, opens intact and is raised to level 5',
   checkDataDirectory,
 )
 
 test.each(ofThisTier(backups, ({ level }) => level))(
-  '$fixture, a level $level backup with intents, verifies, restores at its level and can be upgraded',
+  '$fixture, a level $level backup with intents, verifies and restores at level 5',
   checkBackup,
 )
 

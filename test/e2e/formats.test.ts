@@ -5,8 +5,8 @@ import { PREVIOUS_RELEASE } from '../harness/released.ts'
 
 const { version, level, format } = PREVIOUS_RELEASE
 
-test('a data directory, killed with unflushed entries and intents, opens intact and survives the upgrade', () =>
-  checkDataDirectory({ fixture: `${version}/format-${format}-journal`, format, level }))
+test('a data directory, killed with unflushed entries and intents, opens intact', () =>
+  checkDataDirectory({ fixture: `${version}/format-${format}-journal`, level }))
 
-test('a backup with intents verifies, restores at its level and can be upgraded', () =>
+test('a backup with intents verifies and restores', () =>
   checkBackup({ fixture: `${version}/backup`, level }))

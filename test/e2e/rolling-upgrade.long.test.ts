@@ -1,359 +1,163 @@
-import { existsSync, globSync, readFileSync, statSync } from 'node:fs'
+/** Rolling upgrades from the previous release, and their rollback, while a client of that release makes calls. */
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { beforeAll, describe, expect, test } from '@jest/globals'
 import type { SnapshotClient } from '@base-kv/client'
-import { LATEST_LEVEL } from '@base-kv/landscape'
+import { SERVING_LEVEL } from '@base-kv/landscape'
 import { until } from '@base-kv/test-kit'
-import { fixtureCluster } from '../fixtures/archive.ts'
-import { root, runCli } from '../harness/cli.ts'
+import { fixtureCluster, unpackCluster } from '../fixtures/archive.ts'
+import { root } from '../harness/cli.ts'
 import { allStores, TestCluster } from '../harness/cluster.ts'
-import { unpackLevel2 } from '../harness/format-checks.ts'
 import { LONG_TTL_MS, readChanges, readCursor, writeLevel2Sample } from '../harness/level-2-sample.ts'
 import { assertBacklog, writeBacklog } from '../harness/level-5-sample.ts'
-import { buildRelease, hasRelease, isMixedWith, type Release, releaseOf, RELEASES } from '../harness/released.ts'
+import { buildRelease, hasRelease, PREVIOUS_RELEASE, releaseOf } from '../harness/released.ts'
 import { assertSample, writeSample } from '../harness/sample-data.ts'
-import { startWriters } from '../harness/writers.ts'
 
-/** Restarts a node from a checkout and writes a sample through it. @returns the sample's name */
-type Restart = (name: string, checkout: string) => Promise<string>
-
+const TIMEOUT_MS = 600_000
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string }
+const isAvailable = hasRelease(PREVIOUS_RELEASE.commit)
+if (!isAvailable) process.stderr.write(`skipped, rolling upgrade: the git history lacks ${PREVIOUS_RELEASE.commit}\n`)
 
-describeRelease(releaseOf('0.1.0'), async (nodes, release, restart) => {
-  await restart('n1', root)
-  await restart('n2', root)
-  await expect(nodes.ok(['cluster', 'upgrade'])).rejects.toThrow(/n3/)
-  await restart('n1', release)
-  await restart('n3', root)
-  await restart('n1', root)
-  await expect(nodes.ok(['put', 'k', 'v', '--ttl', '1h'])).rejects.toThrow('cluster upgrade')
-  await nodes.ok(['cluster', 'upgrade'])
-  await nodes.ok(['put', 'k', 'v', '--ttl', '1h'])
+let release: string
 
-  // The released command still works against the upgraded cluster, but the released node refuses the new format.
-  expect(await nodes.ok(['get', 'k'], { checkout: release })).toBe('v\n')
-  expect(await upgradeCluster(nodes, ['--dry-run'])).toMatchObject({ currentLevel: LATEST_LEVEL })
-  await checkRefusesStores(nodes, 'n2', release)
-  await restart('n2', root)
-})
+;(isAvailable ? describe : describe.skip)(`a rolling upgrade from ${PREVIOUS_RELEASE.version} and its rollback`, () => {
+  beforeAll(async () => void (release = await buildRelease(PREVIOUS_RELEASE.commit)), TIMEOUT_MS)
 
-describeRelease(releaseOf('0.1.1'), async (nodes, release, restart) => {
-  const client = nodes.kv
-  // Inside the watched span, so that the sample's batch spans two ranges.
-  await nodes.ok(['range', 'split', '--key', 'h'], { checkout: release })
-  const cursor = await readCursor(client)
-  const samples: string[] = []
-  const restartAtLevel2 = async (name: string, checkout: string): Promise<void> => {
-    samples.push(await restart(name, checkout))
-    await writeLevel2Sample(client, samples.at(-1)!)
-  }
-
-  await checkMixedLockers(nodes, release)
-  await restartAtLevel2('n1', root)
-  await checkMixedLockers(nodes, release)
-  await restartAtLevel2('n2', root)
-  await checkMixedLockers(nodes, release)
-  const reported = JSON.parse(await nodes.ok(['version', '-o', 'json'])) as { nodes: object[] }
-  expect(new Set(reported.nodes)).toEqual(
-    new Set([
-      { node: 'n1', version },
-      { node: 'n2', version },
-      { node: 'n3', version: '0.1.0' },
-    ]),
-  )
-
-  // While n3 is old, the command succeeds and changes nothing, whichever release runs it and whichever answers.
-  const [n1, , n3] = nodes.endpoints as [string, string, string]
-  for (const checkout of [root, release]) {
-    for (const endpoint of [n1, n3]) {
-      expect(await upgradeCluster(nodes, ['--endpoints', endpoint], checkout)).toMatchObject({
-        targetLevel: 2,
-        done: true,
-      })
-    }
-  }
-  await expect(upgradeCluster(nodes, ['--level', '3'])).rejects.toThrow('n3 runs an older release')
-  await expect(upgradeCluster(nodes, ['--level', '3', '--endpoints', n3])).rejects.toThrow('runs an older release')
-
-  // A rollback is possible even after every node has run this release.
-  await restartAtLevel2('n3', root)
-  await restartAtLevel2('n1', release)
-  await restartAtLevel2('n1', root)
-
-  await using lock = await client.lock('locks/upgrade')
-  expect(await upgradeCluster(nodes, [], release)).toMatchObject({ currentLevel: LATEST_LEVEL, done: true })
-  expect(await client.txn({ checks: [lock.guard] })).toMatchObject({ succeeded: true })
-  await checkRefusesStores(nodes, 'n2', release)
-  await restartAtLevel2('n2', root)
-
-  await checkLevel2Samples(nodes, release, { samples, cursor })
-})
-
-for (const old of RELEASES.filter(({ level }) => level === 3)) {
-  describeRelease(old, async (nodes, release, restart) => {
-    const released = old.version
+  test('fail no call at level 5, and every feature works in each mix of nodes', async () => {
+    await using nodes = await TestCluster.reserve({ failover: true })
+    using oldClient = await startPrevious(nodes)
     const client = nodes.kv
     await nodes.ok(['range', 'split', '--key', 'h'], { checkout: release })
     const cursor = await readCursor(client)
-    const samples: string[] = []
-    const versions = new Map(nodes.names.map((name) => [name, released]))
     await using lock = await client.lock('locks/upgrade', { ttlMs: 120_000 })
 
-    // At level 3, both releases have the same format, so the whole cluster can go back.
-    for (const checkout of [root, release]) {
-      for (const name of nodes.names) {
-        samples.push(await restart(name, checkout))
-        await writeLevel2Sample(client, samples.at(-1)!)
-        await client.increment('restarts')
-        versions.set(name, checkout === root ? version : released)
-        await checkVersions(nodes, versions)
-        await checkLevel4IsRefused(nodes)
-        // Each command accepts the answers of both releases.
-        if ([...versions.values()].includes(released)) await checkStaysAtLevel(nodes, 3, [root, release])
-        for (const command of [root, release])
-          await nodes.ok(['node', 'can-stop', name, '--wait'], { checkout: command })
-      }
-    }
-
-    expect(await nodes.ok(['get', 'restarts'], { checkout: release })).toBe('6\n')
-    for (const name of nodes.names) await restart(name, root)
-    expect(await upgradeCluster(nodes, [], release)).toMatchObject({ currentLevel: LATEST_LEVEL, done: true })
-    await client.transact(async (tx) => tx.increment('restarts', await tx.count({ prefix: 'restarts' })))
-    expect(await nodes.ok(['get', 'restarts'], { checkout: release })).toBe('7\n')
-    await checkRefusesStores(nodes, 'n2', release)
-    await restart('n2', root)
-    expect(await client.txn({ checks: [lock.guard] })).toMatchObject({ succeeded: true })
-    await checkLevel2Samples(nodes, release, { samples, cursor })
-  })
-}
-
-for (const old of RELEASES.filter(({ level }) => level === 4)) {
-  describeRelease(old, async (nodes, release, restart) => {
-    const client = nodes.kv
-    const library = await loadClientLibrary(release)
-    using oldClient = library.openClient({ endpoints: nodes.endpoints, timeoutMs: 60_000 })
-    await nodes.ok(['range', 'split', '--key', 'h'], { checkout: release })
-    const cursor = await readCursor(client)
-    const samples: string[] = []
-    const versions = new Map(nodes.names.map((name) => [name, old.version]))
-    await using lock = await client.lock('locks/upgrade', { ttlMs: 120_000 })
-
-    // At level 4, both releases have the same format, so the whole cluster can go back.
-    for (const checkout of [root, release]) {
-      for (const name of nodes.names) {
-        const sample = await restart(name, checkout)
-        samples.push(sample)
-        await writeLevel2Sample(client, sample)
-        versions.set(name, checkout === root ? version : old.version)
-        await checkVersions(nodes, versions)
-        await checkLevel4Works(client, `${sample}/new`)
-        await checkLevel4Works(oldClient, `${sample}/old`)
-        // Each command accepts the answers of both releases.
-        if ([...versions.values()].includes(old.version)) await checkStaysAtLevel(nodes, 4, [root, release])
-        for (const command of [root, release])
-          await nodes.ok(['node', 'can-stop', name, '--wait'], { checkout: command })
-      }
-    }
-
-    expect(await nodes.ok(['get', 'a/level-4/total'], { checkout: release })).toBe(`${samples.length * 2 * 2}\n`)
-
-    for (const name of ['n1', 'n2']) await restart(name, root)
-    await expect(upgradeCluster(nodes, ['--level', '5'])).rejects.toThrow('n3 runs an older release')
-    await restart('n3', root)
-    // A rollback is still possible, so no queue may hold a backlog yet.
-    expect(await writeBacklog(nodes.endpoints, 'refused')).toBe(false)
-
-    expect(await upgradeCluster(nodes, [], release)).toMatchObject({ currentLevel: LATEST_LEVEL, done: true })
-    await writeBacklog(nodes.endpoints, 'accepted')
-    await checkRefusesStores(nodes, 'n2', release)
-    await restart('n2', root)
-    await assertBacklog(nodes.endpoints, 'accepted')
-    await checkRefusesBackups(nodes, release, [], allStores)
-    await checkLevel4Works(oldClient, 'raised')
-    expect(await client.txn({ checks: [lock.guard] })).toMatchObject({ succeeded: true })
-    await checkLevel2Samples(nodes, release, { samples, cursor })
-  })
-
-  if (isMixedWith(old))
-    (hasRelease(old.commit) ? test : test.skip)(
-      `a cluster at level 3 is raised to level 4 under writes while a node runs ${old.version}`,
-      () => checkMixedClusterRaisesLevel(old),
-      600_000,
-    )
-}
-
-for (const old of RELEASES.filter(({ level }) => level === 5)) {
-  describeRelease(old, async (nodes, release, restart) => {
-    const client = nodes.kv
-    const library = await loadClientLibrary(release)
-    using oldClient = library.openClient({ endpoints: nodes.endpoints, timeoutMs: 60_000 })
-    await nodes.ok(['range', 'split', '--key', 'h'], { checkout: release })
-    const cursor = await readCursor(client)
-    const samples: string[] = []
-    const versions = new Map(nodes.names.map((name) => [name, old.version]))
-    await using lock = await client.lock('locks/upgrade', { ttlMs: 120_000 })
-
-    // Both releases have the same level and format, so the whole cluster can go back.
-    for (const checkout of [root, release]) {
-      for (const name of nodes.names) {
-        const sample = await restart(name, checkout)
-        samples.push(sample)
-        await writeLevel2Sample(client, sample)
-        await writeBacklog(nodes.endpoints, sample)
-        versions.set(name, checkout === root ? version : old.version)
-        await checkVersions(nodes, versions)
-        await checkLevel4Works(client, `${sample}/new`)
-        await checkLevel4Works(oldClient, `${sample}/old`)
-        // Each command accepts the answers of both releases.
-        await checkStaysAtLevel(nodes, 5, [root, release])
-        for (const command of [root, release])
-          await nodes.ok(['node', 'can-stop', name, '--wait'], { checkout: command })
-      }
-    }
-
-    for (const name of nodes.names) await restart(name, root)
-    for (const sample of samples) await assertBacklog(nodes.endpoints, sample)
-    expect(await nodes.ok(['get', 'a/level-4/total'], { checkout: release })).toBe(`${samples.length * 2 * 2}\n`)
-    expect(await client.txn({ checks: [lock.guard] })).toMatchObject({ succeeded: true })
-    await checkLevel2Samples(nodes, release, { samples, cursor })
-  })
-}
-
-if (isMixedWith(releaseOf('0.1.1')))
-  (hasRelease(releaseOf('0.1.1').commit) ? describe : describe.skip)('new clusters and 0.1.1', testNewClusters)
-
-function testNewClusters(): void {
-  let release: string
-  beforeAll(async () => {
-    release = await buildRelease(releaseOf('0.1.1').commit)
-  }, 600_000)
-
-  test('one initial node of that release makes the cluster start at level 2', async () => {
-    await using nodes = await TestCluster.reserve()
-    for (const name of nodes.names) nodes.startNode(name, { env: allStores, checkout: name === 'n3' ? release : root })
-    await nodes.ready()
-    await nodes.replicated()
-    await nodes.kv.put('k', 'v', { ttlMs: 60_000 })
-    // The dry run reports a service as unavailable while the balancer transfers its leader.
-    const status = await until('every range has a leader', () => upgradeCluster(nodes, ['--dry-run']))
-    expect(status).toMatchObject({ currentLevel: 2, targetLevel: 2, done: true })
-  }, 120_000)
-
-  test('a node of that release joins a new cluster without effect, and its command refuses the backups', async () => {
-    await using nodes = await TestCluster.reserve({ nodes: 2 })
-    const [endpoints, env] = [['--endpoints', nodes.endpoints[0]!], { BASE_KV_BOOTSTRAP_EXPECT: '0' }]
-    nodes.startNode('n1', { env: { BASE_KV_BOOTSTRAP_EXPECT: '1', BASE_KV_CLUSTER_SEEDS: nodes.endpoints[0]! } })
-    await nodes.ready('n1')
-    nodes.startNode('n2', { env, checkout: release })
-    const why = `node n2 receives no replicas: its release does not support feature level ${LATEST_LEVEL}`
-    await until('status says why', async () =>
-      (await nodes.run(['status', ...endpoints], { inProcess: true })).stdout.includes(why),
-    )
-    expect(await nodes.ok(['status', ...endpoints], { checkout: release })).toContain(why)
-    await nodes.ok(['put', 'k', 'v', '--endpoints', nodes.endpoints[1]!], { checkout: release })
-    expect(await upgradeCluster(nodes, ['--endpoints', nodes.endpoints.toReversed().join()])).toMatchObject({
-      currentLevel: LATEST_LEVEL,
-      outdatedNodes: ['n2'],
+    const samples = await upgradeAndRollBack(nodes, oldClient, async (name, sample) => {
+      await writeLevel2Sample(client, sample)
+      await writeBacklog(nodes.endpoints, sample)
+      await checkTransactions(client, `${sample}/new`)
+      await checkTransactions(oldClient, `${sample}/old`)
+      await checkSnapshotAndLargeValues(client, sample)
+      // Each command accepts the answers of both releases.
+      for (const checkout of [root, release]) await nodes.ok(['node', 'can-stop', name, '--wait'], { checkout })
     })
-    expect(JSON.parse(await nodes.ok(['status', ...endpoints])).members).toMatchObject([
-      { name: 'n1', state: 'up' },
-      { name: 'n2', state: 'up', replicas: 0 },
-    ])
 
-    await checkRefusesBackups(nodes, release, endpoints)
-  }, 120_000)
+    for (const sample of samples) await assertBacklog(nodes.endpoints, sample)
+    expect(await client.getText('a/txn/total')).toBe(`${samples.length * 2 * 2}`)
+    expect(await client.txn({ checks: [lock.guard] })).toMatchObject({ succeeded: true })
+    await checkLevel2Samples(nodes, { samples, cursor })
+  }, TIMEOUT_MS)
+
+  test('fail no call at level 1, which the first upgraded node raises', async () => {
+    await using nodes = await TestCluster.reserve({ ...fixtureCluster, nodes: 3, failover: true })
+    unpackCluster('0.1.0/three-nodes', nodes)
+    using oldClient = await startPrevious(nodes)
+    await untilLevel(nodes, 1)
+
+    await upgradeAndRollBack(nodes, oldClient, () => untilLevel(nodes, SERVING_LEVEL))
+
+    await assertSample(nodes.kv, nodes.endpoints[2]!, 'without n3')
+  }, TIMEOUT_MS)
+})
+
+// CI builds only the previous release. app/daemon/test/peer-releases.test.ts covers the guard there.
+if (process.env.TEST_TIER !== 'ci' && isAvailable) {
+  test.each(['0.1.0', '0.6.0'])('a rolling restart from %s is refused, and that release then starts again', async (old) => {
+    const checkout = await buildRelease(releaseOf(old).commit)
+    await using nodes = await TestCluster.reserve()
+    for (const name of nodes.names) nodes.startNode(name, { checkout })
+    await nodes.ready()
+    await nodes.stop('n1')
+
+    const { code, stderr } = await nodes.startNode('n1', { env: { BASE_KV_NEW_CLUSTER: '' } }).ended
+    expect([code, stderr]).toEqual([78, expect.stringContaining('a release before 0.8.0: n2, n3')])
+
+    nodes.startNode('n1', { checkout })
+    await nodes.ready()
+  }, TIMEOUT_MS)
 }
 
-/** No new cluster of these two releases starts at level 3, so the first node takes its data from an archive. */
-async function checkMixedClusterRaisesLevel(old: Release): Promise<void> {
-  const release = await buildRelease(old.commit)
-  await using nodes = await TestCluster.reserve({ ...fixtureCluster, nodes: 3, env: { BASE_KV_BOOTSTRAP_EXPECT: '0' } })
-  const { env } = unpackLevel2('0.3.0/format-4', nodes)
-  for (const name of nodes.names) nodes.startNode(name, { env, checkout: name === 'n1' ? release : root })
+/** Starts all nodes with the previous release. @returns a client of that release */
+async function startPrevious(nodes: TestCluster): Promise<SnapshotClient> {
+  for (const name of nodes.names) nodes.startNode(name, { env: allStores, checkout: release })
   await nodes.ready()
-  await until('every range has three voters', async () =>
-    (await nodes.ranges()).every(({ voters }) => voters.length === 3),
-  )
   await nodes.replicated()
-
-  const writers = startWriters(nodes.kv, { count: 4, pauseMs: 10 })
-  try {
-    await checkLevel4IsRefused(nodes)
-    expect(await upgradeCluster(nodes, [])).toMatchObject({ currentLevel: 4, done: true })
-    await checkLevel4Works(nodes.kv, 'raised')
-  } finally {
-    await writers.stop()
-  }
-  // The release opens the stores that today's node has raised.
-  await nodes.stop('n2', 'SIGTERM')
-  nodes.startNode('n2', { env, checkout: release })
-  await nodes.ready()
-  await nodes.replicated()
-  expect(await writers.missing(nodes.kv)).toEqual([])
-  await assertSample(nodes.kv, nodes.endpoints[1]!, 'unflushed')
+  const library = (await import(join(release, 'packages/base-kv/client/dist/index.js'))) as typeof import('@base-kv/client')
+  return library.openClient({ endpoints: nodes.endpoints, timeoutMs: 30_000 })
 }
 
-const loadClientLibrary = (release: string): Promise<typeof import('@base-kv/client')> =>
-  import(join(release, 'packages/base-kv/client/dist/index.js'))
-
-/** @param versions the version that each node must report, by node name */
-async function checkVersions(nodes: TestCluster, versions: ReadonlyMap<string, string>): Promise<void> {
-  const reported = JSON.parse(await nodes.ok(['version', '-o', 'json'])) as { nodes: object[] }
-  expect(new Set(reported.nodes)).toEqual(new Set([...versions].map(([node, version]) => ({ node, version }))))
-}
-
-/** Clients of both releases exclude each other on one lock, a watch misses none of their writes, and increment is refused. */
-async function checkMixedLockers(nodes: TestCluster, release: string): Promise<void> {
-  const old = await loadClientLibrary(release)
-  using oldClient = old.openClient({ endpoints: nodes.endpoints, timeoutMs: 30_000 })
-  const client = nodes.kv
-  await client.put('mixed/count', '0')
-  using watch = client.watch({ key: 'mixed/count' })
-  await watch.ready
-  const count = async (locker: SnapshotClient): Promise<void> => {
-    for (let round = 0; round < 3; round++) {
-      await using _lock = await locker.lock('mixed/lock')
-      await locker.put('mixed/count', String(Number(Buffer.from((await locker.get('mixed/count'))!)) + 1))
+/**
+ * Restarts each node with this release, and then each with the previous one. Meanwhile no call of `client` may fail.
+ * @returns the names of the samples, one of which was written through each restarted node
+ */
+async function upgradeAndRollBack(
+  nodes: TestCluster,
+  client: SnapshotClient,
+  afterRestart: (name: string, sample: string) => Promise<unknown>,
+): Promise<string[]> {
+  const versions = new Map(nodes.names.map((name) => [name, PREVIOUS_RELEASE.version]))
+  const samples: string[] = []
+  const failures: string[] = []
+  let calls = 0
+  let isRunning = true
+  const callers = ['a/caller', 'm/caller', 'z/caller'].map(async (key) => {
+    const writeAndRead = async (value: string): Promise<void> => {
+      await client.put(key, value)
+      expect(await client.getText(key)).toBe(value)
     }
-  }
-  await Promise.all([oldClient, client, oldClient, client].map(count))
-  await client.delete('mixed/count')
-  const seen: number[] = []
-  for await (const { value } of watch) {
-    if (!value) break
-    seen.push(Number(Buffer.from(value)))
-  }
-  expect(seen).toEqual(Array.from({ length: 12 }, (_, index) => index + 1))
-  await expect(client.increment('mixed/count')).rejects.toMatchObject({
-    code: 'Unimplemented',
-    message: expect.stringContaining('cluster upgrade'),
+    for (; isRunning; await sleep(10)) await writeAndRead(`${++calls}`).catch((thrown) => failures.push(String(thrown)))
   })
+  try {
+    for (const checkout of [root, release]) {
+      for (const [index, name] of nodes.names.entries()) {
+        const callsBefore = calls
+        await nodes.stop(name)
+        nodes.startNode(name, { env: allStores, checkout })
+        await nodes.ready()
+        await nodes.replicated()
+        versions.set(name, checkout === root ? version : PREVIOUS_RELEASE.version)
+        const reported = JSON.parse(await nodes.ok(['version', '-o', 'json'], { inProcess: true })) as { nodes: object[] }
+        expect(new Set(reported.nodes)).toEqual(new Set([...versions].map(([node, its]) => ({ node, version: its }))))
+        const sample = `sample${samples.length}`
+        samples.push(sample)
+        await writeSample(nodes.kv, nodes.endpoints[index]!, sample)
+        await afterRestart(name, sample)
+        expect(calls).toBeGreaterThan(callsBefore)
+      }
+    }
+  } finally {
+    isRunning = false
+    await Promise.all(callers)
+  }
+  expect(failures).toEqual([])
+  for (const sample of samples) await assertSample(nodes.kv, nodes.endpoints[0]!, sample)
+  return samples
 }
 
-/** An old node must not take an increment for a delete, or ignore a span check or a new TTL. Conflicts still resolve. */
-async function checkLevel4IsRefused({ kv: client }: TestCluster): Promise<void> {
-  await client.put('level-4', '0', { ttlMs: 600_000 })
-  const entry = (await client.getEntry('level-4'))!
-  for (const call of [
-    () => client.batch([{ increment: { key: 'level-4' } }]),
-    () => client.txn({ checks: [{ prefix: 'level-4', keys: [] }], writes: [{ delete: { key: 'level-4' } }] }),
-    () => client.renew(entry, { ttlMs: 1_000 }),
-  ])
-    await expect(call()).rejects.toMatchObject({ code: 'Unimplemented' })
-  const add = () =>
-    client.transact(async (tx) => tx.put('level-4', String(Number(Buffer.from((await tx.get('level-4'))!)) + 1)))
-  await Promise.all([add(), add(), add(), add()])
-  expect(await client.getText('level-4')).toBe('4')
+const untilLevel = (nodes: TestCluster, level: number): Promise<unknown> =>
+  until(`the lowest level is ${level}`, async () => {
+    const { json } = await nodes.admin<{ currentLevel: number }>('n3', '/cluster/upgrade')
+    return json.currentLevel === level
+  })
+
+/** A snapshot spans ranges, and appends that exceed one frame reach every replica. */
+async function checkSnapshotAndLargeValues(client: SnapshotClient, name: string): Promise<void> {
+  const keys = ['a/large', 'z/large']
+  await client.batch(keys.map((key) => ({ put: { key, value: name } })))
+  await using snapshot = await client.snapshot()
+  const value = Buffer.alloc(300_000, name)
+  await Promise.all(keys.flatMap((key) => Array.from({ length: 4 }, () => client.put(key, value))))
+  expect(await Promise.all(keys.map((key) => snapshot.getText(key)))).toEqual([name, name])
 }
 
-/** Increments and span checks work across ranges, and a renewal changes a TTL. Adds 2 to the key `a/level-4/total`. */
-async function checkLevel4Works(client: SnapshotClient, name: string): Promise<void> {
-  const prefix = `z/level-4/${name}/`
+/** Increments and span checks work across ranges, and a renewal changes a TTL. Adds 2 to the key `a/txn/total`. */
+async function checkTransactions(client: SnapshotClient, name: string): Promise<void> {
+  const prefix = `z/txn/${name}/`
   // Both transactions insert a key into the span that they count, so one of them has to see the other's key.
   const insert = (key: string) =>
     client.transact(async (tx) => {
       tx.put(prefix + key, String(await tx.count({ prefix })))
-      tx.increment('a/level-4/total', 1)
+      tx.increment('a/txn/total', 1)
     })
   const keys = ['first', 'second']
   await Promise.all(keys.map(insert))
@@ -369,7 +173,6 @@ async function checkLevel4Works(client: SnapshotClient, name: string): Promise<v
 /** A watch from `cursor` has every change of the samples, and their leases have survived. */
 async function checkLevel2Samples(
   nodes: TestCluster,
-  release: string,
   { samples, cursor }: { readonly samples: readonly string[]; readonly cursor: string },
 ): Promise<void> {
   const client = nodes.kv
@@ -383,91 +186,3 @@ async function checkLevel2Samples(
   }
 }
 
-const upgradeCluster = async (nodes: TestCluster, flags: string[], checkout = root): Promise<unknown> =>
-  JSON.parse(await nodes.ok(['cluster', 'upgrade', ...flags], { checkout }))
-
-/** The commands run at once, because each waits five seconds for news that the old nodes have been upgraded. */
-async function checkStaysAtLevel(nodes: TestCluster, level: number, checkouts: readonly string[]): Promise<void> {
-  for (const status of await Promise.all(checkouts.map((checkout) => upgradeCluster(nodes, [], checkout))))
-    expect(status).toMatchObject({ currentLevel: level, done: true })
-}
-
-/** Stops the node, and checks that the release exits without changing its stores. */
-async function checkRefusesStores(nodes: TestCluster, name: string, release: string): Promise<void> {
-  await nodes.stop(name, 'SIGTERM')
-  // The lock database is left out: a node opens it before it reads the format.
-  const files = (): string[] =>
-    globSync(join(nodes.nodeFolder(name), 'data/stores/*/{identity.json,data/*,log*/*}'))
-      .sort()
-      .map((path) => `${path} ${statSync(path).size} ${statSync(path).mtimeMs}`)
-  const before = files()
-  expect(before.length).toBeGreaterThan(0)
-  expect(await nodes.startNode(name, { env: allStores, checkout: release }).ended).toMatchObject({ code: 78 })
-  expect(files()).toEqual(before)
-}
-
-/** Both commands back up the cluster, and the release refuses to restore either backup. */
-async function checkRefusesBackups(nodes: TestCluster, release: string, flags: string[], env = {}): Promise<void> {
-  await using target = await TestCluster.reserve({ nodes: 1 })
-  for (const [index, checkout] of [root, release].entries()) {
-    const backup = join(nodes.nodeFolder('n1'), `backup${index}`)
-    await nodes.ok(['backup', 'create', backup, ...flags], { checkout })
-    await nodes.ok(['backup', 'verify', backup])
-    expect(
-      await runCli(['restore', backup, '--config', target.writeConfig('n1')], { checkout: release, env }),
-    ).toMatchObject({
-      code: 78,
-      stderr: expect.stringContaining('start the newer base-kv'),
-    })
-    expect(existsSync(join(target.nodeFolder('n1'), 'data/stores'))).toBe(false)
-  }
-}
-
-/** `upgrade` gets a cluster of three nodes that run the release and are being written to. */
-function describeRelease(
-  old: Release,
-  upgrade: (nodes: TestCluster, release: string, restart: Restart) => Promise<void>,
-): void {
-  if (!isMixedWith(old)) return
-  const { commit } = old
-  const isAvailable = hasRelease(commit)
-  if (!isAvailable) process.stderr.write(`skipped, rolling upgrade: the git history does not contain ${commit}\n`)
-
-  ;(isAvailable ? describe : describe.skip)(`compatibility with ${old.version}`, () => {
-    let release: string
-    beforeAll(async () => {
-      release = await buildRelease(commit)
-    }, 600_000)
-
-    test('a rolling upgrade under writes, with a rollback on the way, loses nothing', async () => {
-      await using nodes = await TestCluster.reserve({ failover: true })
-      const { kv: client, names, endpoints } = nodes
-      for (const name of names) nodes.startNode(name, { env: allStores, checkout: release })
-      await nodes.ready()
-      await nodes.ok(['range', 'split', '--key', 'writers/2'], { checkout: release })
-      const writers = startWriters(client, { count: 4, pauseMs: 10 })
-      const samples: string[] = []
-
-      const restart: Restart = async (name, checkout) => {
-        await nodes.stop(name, 'SIGTERM')
-        nodes.startNode(name, { env: allStores, checkout })
-        await nodes.ready()
-        await nodes.replicated()
-        const sample = `sample${samples.length}`
-        samples.push(sample)
-        await writeSample(client, endpoints[names.indexOf(name)]!, sample)
-        const before = [...writers.acknowledged.values()].join()
-        await until('the writers make progress', () => [...writers.acknowledged.values()].join() !== before)
-        return sample
-      }
-
-      try {
-        await upgrade(nodes, release, restart)
-      } finally {
-        await writers.stop()
-      }
-      expect(await writers.missing(client)).toEqual([])
-      for (const sample of samples) await assertSample(client, endpoints[0]!, sample)
-    }, 600_000)
-  })
-}

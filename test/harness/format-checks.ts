@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect } from '@jest/globals'
 import { openBrokerState } from '@base-kv/state-client'
 import { until } from '@base-kv/test-kit'
-import { fixtureCluster, unpackFixture } from '../fixtures/archive.ts'
+import { fixtureCluster, unpackCluster, unpackFixture } from '../fixtures/archive.ts'
 import { runCli } from './cli.ts'
 import { allStores, type Environment, TestCluster } from './cluster.ts'
 import { type Expected, LONG_TTL_MS, OPENED_AFTER_MS, readChanges, readContents, SPLIT_KEYS } from './level-2-sample.ts'
@@ -24,21 +24,42 @@ export async function checkFormat1(): Promise<void> {
   await using nodes = await TestCluster.reserve(fixtureCluster)
   unpackFixture('format-1', nodes.nodeFolder('n1'))
   await startAndCheckLevel1(nodes, allStores)
-  await checkUpgradeFrom(nodes, 1)
+  await checkRaised(nodes)
   await checkWritesSurviveKill(nodes, allStores)
 }
 
-export async function checkDataDirectory({ fixture, format, level }: Fixture & { format: number }): Promise<void> {
+export async function checkDataDirectory({ fixture, level }: Fixture): Promise<void> {
   await using nodes = await TestCluster.reserve(fixtureCluster)
   const { expected, env } = unpackLevel2(fixture, nodes)
   await startAndCheckLevel1(nodes, env)
   await checkLevel2(nodes, expected)
   if (level >= 3) await checkRetainedVersions(nodes)
   if (level >= 5) await checkBacklogs(nodes)
-  checkIdentities(nodes, { formatVersion: format, level })
-  await checkUpgradeFrom(nodes, level)
+  await checkRaised(nodes)
   expect(await readChanges(nodes.kv, expected.cursor)).toEqual(expected.changes)
   await checkWritesSurviveKill(nodes, env)
+}
+
+/** See test/fixtures/write-three-nodes.ts. n3 is missing at first, and the others die once while they raise their ranges. */
+export async function checkStoppedCluster(fixture: string): Promise<void> {
+  await using nodes = await TestCluster.reserve({ ...fixtureCluster, nodes: 3, failover: true, env: allStores })
+  unpackCluster(fixture, nodes)
+  const present = ['n1', 'n2']
+  for (const name of present) nodes.startNode(name)
+  await until('a range has a leader', () => present.some((name) => nodes.logText(name).includes('"leads"')))
+  await Promise.all(present.map((name) => nodes.stop(name, 'SIGKILL')))
+
+  for (const name of present) nodes.startNode(name)
+  expect(await nodes.kv.getText('z/last')).toBe('acknowledged')
+  for (const name of ['on all', 'without n3']) await assertSample(nodes.kv, nodes.endpoints[0]!, name)
+  await writeSample(nodes.kv, nodes.endpoints[1]!, 'raised')
+  await checkRaised(nodes)
+
+  nodes.startNode('n3')
+  await nodes.health('n3', /^healthy: 3 of 3/)
+  await nodes.replicated()
+  await nodes.stop('n1')
+  for (const name of ['on all', 'without n3', 'raised']) await assertSample(nodes.kv, nodes.endpoints[2]!, name)
 }
 
 export async function checkBackup({ fixture, level }: Fixture): Promise<void> {
@@ -53,11 +74,10 @@ export async function checkBackup({ fixture, level }: Fixture): Promise<void> {
   await expect(readChanges(nodes.kv, expected.cursor)).rejects.toMatchObject({ code: 'HistoryLost' })
   if (level >= 3) await checkRetainedVersions(nodes)
   if (level >= 5) await checkBacklogs(nodes)
-  checkIdentities(nodes, { level })
-  await checkUpgradeFrom(nodes, level)
+  await checkRaised(nodes)
 }
 
-export async function checkPartialBackup({ fixture, level }: Fixture): Promise<void> {
+export async function checkPartialBackup({ fixture }: Fixture): Promise<void> {
   await using nodes = await TestCluster.reserve(fixtureCluster)
   unpackFixture(fixture, nodes.nodeFolder('n1'))
   const backup = join(nodes.nodeFolder('n1'), 'backup')
@@ -78,28 +98,22 @@ export async function checkPartialBackup({ fixture, level }: Fixture): Promise<v
   await nodes.kv.batch(['a', 'm'].map((key) => ({ put: { key, value: 'across ranges' } })))
   await writeSample(nodes.kv, nodes.endpoints[0]!, 'new')
   await assertSample(nodes.kv, nodes.endpoints[0]!, 'new')
-  await checkUpgradeFrom(nodes, level)
+  await checkRaised(nodes)
 }
 
 const readJson = (nodes: TestCluster, path: string): unknown =>
   JSON.parse(readFileSync(join(nodes.nodeFolder('n1'), path), 'utf8'))
 
-function checkIdentities(nodes: TestCluster, expected: Record<string, number>): void {
-  for (const service of allStores.BASE_KV_STORES.split(',')) {
-    expect(readJson(nodes, `data/stores/${service}/identity.json`)).toMatchObject(expected)
-  }
-}
-
-async function checkUpgradeFrom(nodes: TestCluster, level: number): Promise<void> {
-  const upgrade = async (...flags: string[]): Promise<unknown> =>
-    JSON.parse(await nodes.ok(['cluster', 'upgrade', ...flags], { inProcess: true }))
-  expect(await upgrade('--dry-run')).toMatchObject({ currentLevel: level })
-  expect(await upgrade()).toMatchObject({ currentLevel: 5, done: true })
-  checkIdentities(nodes, { formatVersion: 6, level: 5 })
+/** Every store and range is at level 5, although nobody has asked for an upgrade. */
+async function checkRaised(nodes: TestCluster): Promise<void> {
+  const status = JSON.parse(await nodes.ok(['cluster', 'upgrade', '--dry-run'], { inProcess: true }))
+  expect(status).toMatchObject({ currentLevel: 5, done: true })
+  for (const service of allStores.BASE_KV_STORES.split(','))
+    expect(readJson(nodes, `data/stores/${service}/identity.json`)).toMatchObject({ formatVersion: 6, level: 5 })
 }
 
 /** The environment sets the node's clock relative to the fixture, so that today's date does not affect TTLs or pins. */
-export function unpackLevel2(fixture: string, nodes: TestCluster): { expected: Expected; env: Environment } {
+function unpackLevel2(fixture: string, nodes: TestCluster): { expected: Expected; env: Environment } {
   unpackFixture(fixture, nodes.nodeFolder('n1'))
   const expected = readJson(nodes, 'expected.json') as Expected
   return { expected, env: { ...allStores, ...shiftedClock(expected.writtenAtMs + OPENED_AFTER_MS) } }

@@ -42,8 +42,8 @@ export function releaseOf(version: string): Release {
 /** The release of this version and all later ones. */
 export const releasesSince = (version: string): Release[] => RELEASES.slice(RELEASES.indexOf(releaseOf(version)))
 
-/** Whether this run builds the release, to mix or compare it with today's. CI does so only for the previous release. */
-export const isMixedWith = (release: Release): boolean => process.env.TEST_TIER !== 'ci' || release === PREVIOUS_RELEASE
+/** Whether nodes, brokers and clients of this release can run beside today's. */
+export const isMixedWith = (release: Release): boolean => release === PREVIOUS_RELEASE
 
 /** False in a shallow clone or a source archive. */
 export const hasRelease = (commit: string): boolean =>
