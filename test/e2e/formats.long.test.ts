@@ -1,7 +1,13 @@
 /** The remaining fixtures of formats.test.ts. */
 import { basename } from 'node:path'
 import { test } from '@jest/globals'
-import { checkBackup, checkDataDirectory, checkFormat1, checkPartialBackup, checkStoppedCluster } from '../harness/format-checks.ts'
+import {
+  checkBackup,
+  checkDataDirectory,
+  checkFormat1,
+  checkPartialBackup,
+  checkStoppedCluster,
+} from '../harness/format-checks.ts'
 import { PREVIOUS_RELEASE, releasesSince } from '../harness/released.ts'
 
 /** The releases that have a folder of archives. */

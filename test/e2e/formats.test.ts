@@ -8,5 +8,4 @@ const { version, level, format } = PREVIOUS_RELEASE
 test('a data directory, killed with unflushed entries and intents, opens intact', () =>
   checkDataDirectory({ fixture: `${version}/format-${format}-journal`, level }))
 
-test('a backup with intents verifies and restores', () =>
-  checkBackup({ fixture: `${version}/backup`, level }))
+test('a backup with intents verifies and restores', () => checkBackup({ fixture: `${version}/backup`, level }))

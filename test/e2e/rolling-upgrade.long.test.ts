@@ -24,57 +24,69 @@ let release: string
 ;(isAvailable ? describe : describe.skip)(`a rolling upgrade from ${PREVIOUS_RELEASE.version} and its rollback`, () => {
   beforeAll(async () => void (release = await buildRelease(PREVIOUS_RELEASE.commit)), TIMEOUT_MS)
 
-  test('fail no call at level 5, and every feature works in each mix of nodes', async () => {
-    await using nodes = await TestCluster.reserve({ failover: true })
-    using oldClient = await startPrevious(nodes)
-    const client = nodes.kv
-    await nodes.ok(['range', 'split', '--key', 'h'], { checkout: release })
-    const cursor = await readCursor(client)
-    await using lock = await client.lock('locks/upgrade', { ttlMs: 120_000 })
+  test(
+    'fail no call at level 5, and every feature works in each mix of nodes',
+    async () => {
+      await using nodes = await TestCluster.reserve({ failover: true })
+      using oldClient = await startPrevious(nodes)
+      const client = nodes.kv
+      await nodes.ok(['range', 'split', '--key', 'h'], { checkout: release })
+      const cursor = await readCursor(client)
+      await using lock = await client.lock('locks/upgrade', { ttlMs: 120_000 })
 
-    const samples = await upgradeAndRollBack(nodes, oldClient, async (name, sample) => {
-      await writeLevel2Sample(client, sample)
-      await writeBacklog(nodes.endpoints, sample)
-      await checkTransactions(client, `${sample}/new`)
-      await checkTransactions(oldClient, `${sample}/old`)
-      await checkSnapshotAndLargeValues(client, sample)
-      // Each command accepts the answers of both releases.
-      for (const checkout of [root, release]) await nodes.ok(['node', 'can-stop', name, '--wait'], { checkout })
-    })
+      const samples = await upgradeAndRollBack(nodes, oldClient, async (name, sample) => {
+        await writeLevel2Sample(client, sample)
+        await writeBacklog(nodes.endpoints, sample)
+        await checkTransactions(client, `${sample}/new`)
+        await checkTransactions(oldClient, `${sample}/old`)
+        await checkSnapshotAndLargeValues(client, sample)
+        // Each command accepts the answers of both releases.
+        for (const checkout of [root, release]) await nodes.ok(['node', 'can-stop', name, '--wait'], { checkout })
+      })
 
-    for (const sample of samples) await assertBacklog(nodes.endpoints, sample)
-    expect(await client.getText('a/txn/total')).toBe(`${samples.length * 2 * 2}`)
-    expect(await client.txn({ checks: [lock.guard] })).toMatchObject({ succeeded: true })
-    await checkLevel2Samples(nodes, { samples, cursor })
-  }, TIMEOUT_MS)
+      for (const sample of samples) await assertBacklog(nodes.endpoints, sample)
+      expect(await client.getText('a/txn/total')).toBe(`${samples.length * 2 * 2}`)
+      expect(await client.txn({ checks: [lock.guard] })).toMatchObject({ succeeded: true })
+      await checkLevel2Samples(nodes, { samples, cursor })
+    },
+    TIMEOUT_MS,
+  )
 
-  test('fail no call at level 1, which the first upgraded node raises', async () => {
-    await using nodes = await TestCluster.reserve({ ...fixtureCluster, nodes: 3, failover: true })
-    unpackCluster('0.1.0/three-nodes', nodes)
-    using oldClient = await startPrevious(nodes)
-    await untilLevel(nodes, 1)
+  test(
+    'fail no call at level 1, which the first upgraded node raises',
+    async () => {
+      await using nodes = await TestCluster.reserve({ ...fixtureCluster, nodes: 3, failover: true })
+      unpackCluster('0.1.0/three-nodes', nodes)
+      using oldClient = await startPrevious(nodes)
+      await untilLevel(nodes, 1)
 
-    await upgradeAndRollBack(nodes, oldClient, () => untilLevel(nodes, SERVING_LEVEL))
+      await upgradeAndRollBack(nodes, oldClient, () => untilLevel(nodes, SERVING_LEVEL))
 
-    await assertSample(nodes.kv, nodes.endpoints[2]!, 'without n3')
-  }, TIMEOUT_MS)
+      await assertSample(nodes.kv, nodes.endpoints[2]!, 'without n3')
+    },
+    TIMEOUT_MS,
+  )
 })
 
 // CI builds only the previous release. app/daemon/test/peer-releases.test.ts covers the guard there.
 if (process.env.TEST_TIER !== 'ci' && isAvailable) {
-  test.each(['0.1.0', '0.6.0'])('a rolling restart from %s is refused, and that release then starts again', async (old) => {
-    const checkout = await buildRelease(releaseOf(old).commit)
-    await using nodes = await TestCluster.reserve()
-    for (const name of nodes.names) nodes.startNode(name, { checkout })
-    await nodes.ready()
-    await nodes.stop('n1')
+  test.each(['0.1.0', '0.6.0'])(
+    'a rolling restart from %s is refused, and that release then starts again',
+    async (old) => {
+      const checkout = await buildRelease(releaseOf(old).commit)
+      await using nodes = await TestCluster.reserve()
+      for (const name of nodes.names) nodes.startNode(name, { checkout })
+      await nodes.ready()
+      await nodes.stop('n1')
 
-    const { code, stderr } = await nodes.startNode('n1', { env: { BASE_KV_NEW_CLUSTER: '' } }).ended
-    expect([code, stderr]).toEqual([78, expect.stringContaining('a release before 0.8.0: n2, n3')])
+      const { code, stderr } = await nodes.startNode('n1', { env: { BASE_KV_NEW_CLUSTER: '' } }).ended
+      expect([code, stderr]).toEqual([78, expect.stringContaining('a release before 0.8.0: n2, n3')])
 
-    nodes.startNode('n1', { checkout })
-    await nodes.ready()
-  }, TIMEOUT_MS)
+      nodes.startNode('n1', { checkout })
+      await nodes.ready()
+    },
+    TIMEOUT_MS,
+  )
 }
 
 /** Starts all nodes with the previous release. @returns a client of that release */
@@ -82,7 +94,9 @@ async function startPrevious(nodes: TestCluster): Promise<SnapshotClient> {
   for (const name of nodes.names) nodes.startNode(name, { env: allStores, checkout: release })
   await nodes.ready()
   await nodes.replicated()
-  const library = (await import(join(release, 'packages/base-kv/client/dist/index.js'))) as typeof import('@base-kv/client')
+  const library = (await import(
+    join(release, 'packages/base-kv/client/dist/index.js')
+  )) as typeof import('@base-kv/client')
   return library.openClient({ endpoints: nodes.endpoints, timeoutMs: 30_000 })
 }
 
@@ -116,7 +130,9 @@ async function upgradeAndRollBack(
         await nodes.ready()
         await nodes.replicated()
         versions.set(name, checkout === root ? version : PREVIOUS_RELEASE.version)
-        const reported = JSON.parse(await nodes.ok(['version', '-o', 'json'], { inProcess: true })) as { nodes: object[] }
+        const reported = JSON.parse(await nodes.ok(['version', '-o', 'json'], { inProcess: true })) as {
+          nodes: object[]
+        }
         expect(new Set(reported.nodes)).toEqual(new Set([...versions].map(([node, its]) => ({ node, version: its }))))
         const sample = `sample${samples.length}`
         samples.push(sample)
@@ -185,4 +201,3 @@ async function checkLevel2Samples(
     expect(await nodes.ok(['get', `x/leased/${name}`], { checkout: release })).toBe(`${name}\n`)
   }
 }
-

@@ -42,9 +42,6 @@ export function releaseOf(version: string): Release {
 /** The release of this version and all later ones. */
 export const releasesSince = (version: string): Release[] => RELEASES.slice(RELEASES.indexOf(releaseOf(version)))
 
-/** Whether nodes, brokers and clients of this release can run beside today's. */
-export const isMixedWith = (release: Release): boolean => release === PREVIOUS_RELEASE
-
 /** False in a shallow clone or a source archive. */
 export const hasRelease = (commit: string): boolean =>
   spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: root }).status === 0

@@ -12,7 +12,7 @@ const ANSWER_WITHIN_MS = 2_000
 const NOTHING = new Uint8Array(0)
 
 const hashOf = (cursor: Uint8Array): Buffer => createHash('sha256').update(cursor).digest().subarray(0, HASH_BYTES)
-const nameOf = (hash: Uint8Array): string => Buffer.from(hash).toString('hex')
+const nameOf = (hash: Uint8Array): string => hash.toHex()
 
 /** Makes this node keep bases, up to `bytesMax`. It evicts replaced ones first, and then those stored longest ago. */
 export function serveCursorBases(gateway: Pick<Gateway, 'addStoreQuery'>, bytesMax = 16 * 1024 * 1024): void {

@@ -17,7 +17,7 @@ function build({ stores, retired }: LandscapeView): Map<string, Landscape> {
   const byService = new Map<string, StoreDescriptor[]>()
   for (const { live, descriptor } of stores) {
     const store = live ? storeFromWire(descriptor) : undefined
-    if (store) byService.set(store.name, [...(byService.get(store.name) ?? []), store])
+    if (store) byService.getOrInsertComputed(store.name, () => []).push(store)
   }
   return new Map(
     [...byService]

@@ -10,5 +10,5 @@ export async function resetUnboundStores(
   storages: ReadonlyMap<string, Storage>,
   isBound: (service: string) => boolean,
 ): Promise<void> {
-  for (const [service, storage] of storages) if (!isBound(service)) await storage.resetLevel?.()
+  for (const [service, storage] of storages) if (!isBound(service)) await storage.resetLevel()
 }

@@ -2,17 +2,7 @@
 import { expect } from '@jest/globals'
 import { isRetryableIfIdempotent, limits, retry } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
-import {
-  bytes,
-  type ClusterNode,
-  mergeAt,
-  noBalancers,
-  NodeCluster,
-  sleep,
-  splitAt,
-  startNodes,
-  test,
-} from '@base-kv/sim/nodes'
+import { bytes, type ClusterNode, mergeAt, noBalancers, sleep, splitAt, startNodes, test } from '@base-kv/sim/nodes'
 
 const [a, z] = [bytes('a'), bytes('z')]
 const increment = v1.IncrementRequest.encode({ key: a }).finish()
@@ -94,25 +84,9 @@ test('another key or request is another write, and an invalid key is refused', a
     await expect(call(node, 'Increment', increment, key)).rejects.toThrow('must have 1 to 255 characters')
 })
 
-test('a node derives no ID over HTTP before it knows the feature level, on which the ID depends', async () => {
-  const c = new NodeCluster(2, { settings: noBalancers })
-  const [first, second] = c.nodes as [ClusterNode, ClusterNode]
-  await first.start()
-  const request = { method: 'POST', headers: { 'idempotency-key': 'early' }, body: '{"key":"a"}' }
-  const early = first.admin.request('/increment', request)
-  await sleep(10)
-  await second.start()
-  expect(await early).toMatchObject({
-    status: 503,
-    json: { applied: 'unknown', detail: expect.stringContaining('joined') },
-  })
-})
-
 test('a repeat gets the first response although a new request would be refused', async () => {
   const c = await startNodes(3, { settings: noBalancers })
   await splitAt(c, 'm')
-  // HTTP refuses idempotency keys until gossip has reported the feature level.
-  await sleep(3_000)
   const lease = await c.client.lease({ key: 'session' })
   const leased = v1.TxnRequest.encode({ writes: [{ key: bytes('b'), value: a, lease }] }).finish()
   const batch = v1.BatchRequest.encode({ ops: [z, a].map((key) => ({ increment: { key } })) }).finish()

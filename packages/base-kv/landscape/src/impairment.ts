@@ -93,7 +93,7 @@ export function voterImpairment(
 /** The stores that have a slow link to most others. None if that is true of half of them, as no better ones exist then. */
 export function poorlyLinked(stores: readonly Optional<{ id: string; slowLinks: readonly string[] }>[]): Set<string> {
   const peers = new Map<string, Set<string>>()
-  const add = (from: string, to: string): void => void peers.set(from, (peers.get(from) ?? new Set<string>()).add(to))
+  const add = (from: string, to: string): void => void peers.getOrInsertComputed(from, () => new Set()).add(to)
   for (const { id, slowLinks } of stores) {
     for (const peer of slowLinks ?? []) {
       add(id ?? '', peer)

@@ -66,7 +66,7 @@ export class ReplicaLag {
 
   #memberLags({ progress, lastIndex, commit }: RaftStatus): MemberLag[] {
     const { id, storage } = this.#context
-    const bytesAfter = (index: number): number => storage.log.bytesAfter?.(id, index) ?? 0
+    const bytesAfter = (index: number): number => storage.log.bytesAfter(id, index)
     // While it probes, the leader assumes that the member has everything before `next`, until it is told otherwise.
     const members = progress.map(({ member, state, match, next }) => ({
       store: member.store,

@@ -98,7 +98,7 @@ export class StoreContext implements SchedulerHost {
 
   /** Schedules `waiter` the next time that the local replica of `other` runs, appears or disappears. */
   blockOn(other: RangeId, waiter: Range): void {
-    this.#blocked.set(other, (this.#blocked.get(other) ?? new Set<Range>()).add(waiter))
+    this.#blocked.getOrInsertComputed(other, () => new Set()).add(waiter)
   }
 
   /** Schedules the replicas that are blocked on the replica of `id`. */

@@ -160,7 +160,7 @@ export class Store {
     const { leaving } = this.#context
     const { pacer } = this.#parts
     const nowMs = clock.monotonicMs()
-    const compactedBytes = storage.compactedBytes?.() ?? 0
+    const compactedBytes = storage.compactedBytes()
     const statistics = {
       'cpu.usage': cpuUsage(),
       'disk.free': space.freeBytes,

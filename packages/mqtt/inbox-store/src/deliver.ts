@@ -1,7 +1,7 @@
 /** One write that records a subscriber's acknowledgements and hands out its next messages. */
 import { usualIdOf } from '@base-kv/state-client'
 import { v1 } from '@base-kv/protocol'
-import { featureLevels, type RangeWriter } from '@base-kv/range'
+import { replayLevels, type RangeWriter } from '@base-kv/range'
 import type { ClientKeys } from './inbox-keys.ts'
 import { isPastExpiry, MessageQueue } from './message-queue.ts'
 import { encodeSession } from './session-record.ts'
@@ -61,7 +61,7 @@ function handOut(
     if (messageId === null) return { result: LIMIT_REACHED }
     if (!dup && !usesCursor) {
       // A message expires only until its delivery begins [MQTT-3.3.2-5], [MQTT-4.3.3-7].
-      if ((state.level ?? 1) >= featureLevels.noExpiryInDelivery) message.expiresMs = 0
+      if ((state.level ?? 1) >= replayLevels.noExpiryInDelivery) message.expiresMs = 0
       queue.assignId(message, messageId)
       queue.replace(message)
     }

@@ -1,7 +1,7 @@
 /** The life cycle of a session: creation, expiry and version checks. */
 import { INCARNATIONS_PER_MS, isSessionExpired } from '@base-kv/state-client'
 import type { v1 } from '@base-kv/protocol'
-import { featureLevels, type RangeWriter } from '@base-kv/range'
+import { replayLevels, type RangeWriter } from '@base-kv/range'
 import type { ClientKeys } from './inbox-keys.ts'
 import { decodeSession, type Queue, type Session } from './session-record.ts'
 
@@ -34,7 +34,7 @@ export interface State {
   get(key: string): Uint8Array | undefined
 }
 
-export const hasBacklogs = ({ level = 1 }: Pick<RangeWriter, 'level'>): boolean => level >= featureLevels.backlogs
+export const hasBacklogs = ({ level = 1 }: Pick<RangeWriter, 'level'>): boolean => level >= replayLevels.backlogs
 
 /** The size of the QoS 1 and 2 messages beyond `queueMax`, estimated from the average. It is part of the log format. */
 export const excessBytesOf = ({ queuedBytes, queueMax, qos12: { count } }: Session): number =>

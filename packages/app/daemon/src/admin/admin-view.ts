@@ -4,7 +4,7 @@ import { type ClientDeps, type SnapshotClient, type KeyWriter, openClient } from
 import type { History } from '@base-kv/history'
 import type { AdminNode, CursorBases, KeyTraffic, MqttOverview } from '@base-kv/http'
 import { KV_STORE } from '@base-kv/kv-store'
-import { FIRST_LEVEL, highestLevel, impairmentLimits } from '@base-kv/landscape'
+import { impairmentLimits } from '@base-kv/landscape'
 import { usualSyncMs } from '@base-kv/range'
 import type { RpcChannel, TlsOptions, WriteId } from '@base-kv/rpc'
 import type { NodePeers } from '@base-kv/server'
@@ -163,14 +163,6 @@ export class AdminView implements AdminNode {
 
   idempotentWriter(id: WriteId, traffic: KeyTraffic): KeyWriter {
     return this.#keys.writer(id, traffic)
-  }
-
-  keyLevel(): number {
-    // A new store has level 1 until its node has bootstrapped the service or heard of it.
-    if (!this.#joined.has(KV_STORE) && !this.joined().has(KV_STORE))
-      throw new KvError('TryLater', `this node has not joined ${KV_STORE} yet`, { hint: 'see `base-kv status`' })
-    const own = this.#serving.stores.get(KV_STORE)?.level ?? FIRST_LEVEL
-    return Math.max(own, highestLevel(this.landscapes().get(KV_STORE)?.stores ?? []))
   }
 
   others(): readonly RpcChannel[] {

@@ -221,7 +221,7 @@ export class Roster {
 function accessDifferences(reports: readonly (NodeReport & { readonly node: string })[]): HealthProblem[] {
   const nodesByDigest = new Map<string, string[]>()
   for (const { node, accessDigest } of reports.toSorted((a, b) => (a.node < b.node ? -1 : 1))) {
-    if (accessDigest !== undefined) nodesByDigest.set(accessDigest, [...(nodesByDigest.get(accessDigest) ?? []), node])
+    if (accessDigest !== undefined) nodesByDigest.getOrInsertComputed(accessDigest, () => []).push(node)
   }
   if (nodesByDigest.size < 2) return []
   const groups = [...nodesByDigest].map(

@@ -119,7 +119,7 @@ export class ReplicaCheck {
       throw new KvError('Corrupt', `${divergedReason}, according to a consistency check before entry ${entry.index}`)
     // Keys that a snapshot or a merge has brought since the digest were not compared.
     const wasCompared = this.#digested?.term === entry.term && this.#digested.verHigh === state?.ver.high
-    if (!differ && wasCompared) storage.data.range(id).setProvenance?.([self.store])
+    if (!differ && wasCompared) storage.data.range(id).setProvenance([self.store])
   }
 
   hear(report: ReplicaReport): void {

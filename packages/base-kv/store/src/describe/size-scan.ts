@@ -71,7 +71,7 @@ export async function scanSize(
     if (sample === data.sample) samplePairs(data, pairs)
   } while (start !== null && !(await shouldStop(keys, bytes)))
   const isComplete = start === null
-  if (isComplete && sample === data.sample) data.completeSample?.(sample)
+  if (isComplete && sample === data.sample) data.completeSample(sample)
   const [middle] = marks.sort((a, b) => Math.abs(2 * a.offset - bytes) - Math.abs(2 * b.offset - bytes))
   return { isComplete, bytes, keys, largestPairBytes, middleKey: middle?.key ?? null }
 }

@@ -62,15 +62,14 @@ export class Successors {
         isPoorlyLinked: poor.has(voter),
         isLeaving: (store.leaving ?? 'no') !== 'no',
       })
-      if (isStopping || rank < ownRank) byRank.set(rank, [...(byRank.get(rank) ?? []), voter])
+      if (isStopping || rank < ownRank) byRank.getOrInsertComputed(rank, () => []).push(voter)
     }
     return [...byRank].sort(([a], [b]) => a - b).map(([, voters]) => voters)
   }
 
   /** A voter's own replies are newer than gossip, but it sends none while its ranges hibernate. So either source counts. */
   #diskHandicaps(voter: StoreId, store: Gossiped, leader: ReplicaDescriptor) {
-    const replicas = replicasOf.get(store) ?? new Map(store.ranges?.map((replica) => [replica.id, replica]))
-    replicasOf.set(store, replicas)
+    const replicas = replicasOf.getOrInsertComputed(store, () => new Map(store.ranges?.map((one) => [one.id, one])))
     // Gossip may not have brought the descriptor of a new replica yet.
     const kind = voterImpairment(store, replicas.get(leader.id) ?? { applyLagMs: 0 }, leader)?.kind
     const limit = this.#pacer.limitOf(voter)

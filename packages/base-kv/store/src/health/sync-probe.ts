@@ -47,8 +47,7 @@ export class SyncProbe {
   async runOnData(): Promise<void> {
     const { storage, deps, closed } = this.#context
     const busyMs = deps.clock.monotonicMs() - (storage.data.busySinceMs ?? Number.POSITIVE_INFINITY)
-    if (!closed && !storage.space.low && busyMs < impairmentLimits.stalledMs)
-      await storage.data.probe?.().catch(() => {})
+    if (!closed && !storage.space.low && busyMs < impairmentLimits.stalledMs) await storage.data.probe().catch(() => {})
   }
 
   async #sync(): Promise<void> {
@@ -57,7 +56,7 @@ export class SyncProbe {
     if (closed || storage.space.low) return
     this.#pendingSinceMs.push(deps.clock.monotonicMs())
     // A failed write stops the process by itself.
-    await storage.log.probe?.().catch(() => {})
+    await storage.log.probe().catch(() => {})
     this.#pendingSinceMs.shift()
     this.#syncs = storage.log.stats.flushes
     this.#idleSinceMs = deps.clock.monotonicMs()

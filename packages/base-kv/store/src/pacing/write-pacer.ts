@@ -90,7 +90,7 @@ export class WritePacer {
     if (nowMs - this.#refreshedMs < REFRESH_MS) return
     this.#refreshedMs = nowMs
     const { storage, peers } = this.#context
-    const bytesPerSecond = storage.writeLimit?.() ?? Infinity
+    const bytesPerSecond = storage.writeLimit()
     this.#own = bytesPerSecond === Infinity ? NO_WRITE_LIMIT : { bytesPerSecond, writers: this.#countWriters(nowMs) }
     const isDeep = bytesPerSecond < impairmentLimits.writeLimitBytesPerSecond
     this.#deepSinceMs = isDeep ? Math.min(this.#deepSinceMs, nowMs) : Number.POSITIVE_INFINITY

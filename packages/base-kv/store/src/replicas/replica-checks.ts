@@ -74,7 +74,7 @@ export class ReplicaChecks implements BackgroundReading {
   }
 
   onReport(store: StoreId, { range, fromReplica, index, digests }: PeerMessage<'checkReport'>): void {
-    const digest = Buffer.from(digests.subarray(0, DIGEST_BYTES)).toString('hex')
+    const digest = digests.subarray(0, DIGEST_BYTES).toHex()
     const provenance = decodeProvenance(digests.subarray(DIGEST_BYTES))
     this.#context.ranges.get(range)?.driver.check.hear({ store, replica: fromReplica, index, digest, provenance })
   }
