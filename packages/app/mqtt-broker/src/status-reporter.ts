@@ -24,8 +24,7 @@ export function reportStatus(
   { emitter, clients }: StatusReporterDeps,
 ): () => Promise<void> {
   const listeners = config.listeners.map(({ protocol, bind }) => `${protocol}://${bind}`)
-  // A node of 0.8.0 asks a broker about its clients only if it announces `answersQuestions`.
-  const run = { id: config.id, startedMs: Date.now(), version: VERSION, listeners, answersQuestions: true }
+  const run = { id: config.id, startedMs: Date.now(), version: VERSION, listeners }
   let sequence = 0
   const send = (stopped: boolean): Promise<void> =>
     emitter.sendHeartbeat({ ...run, sequence: ++sequence, clients: clients(), stopped })

@@ -1,5 +1,4 @@
 /** base-kv/landscape: types and pure functions for the cluster view. */
-export { capabilities } from './capabilities.ts'
 export * from './claims.ts'
 export * from './commands.ts'
 export * from './descriptors.ts'

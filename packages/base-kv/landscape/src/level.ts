@@ -36,21 +36,6 @@ export const replayLevels = {
   mergeKeepsRequests: 5,
 } as const
 
-/** The level from which each feature is served. */
-export const featureLevels = {
-  ...replayLevels,
-  keys: 1,
-  crossRangeBatches: 2,
-  defaultMerges: 2,
-  transactions: 2,
-  watch: 2,
-  batchedDelivery: 2,
-  increment: 3,
-  orderedRetained: 3,
-  idempotencyKeysPerUser: 4,
-  delegatedSnapshots: 5,
-} as const
-
 /** The level of a range or store. Protobuf decodes a missing one as 0. */
 export const levelOf = (described: { readonly level?: number | null | undefined }): number =>
   described.level || FIRST_LEVEL

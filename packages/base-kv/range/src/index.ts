@@ -43,4 +43,4 @@ export { emptyRequestTable, RequestTable } from './apply/request-table.ts'
 export type { BackupHold, PinnedRange } from './snapshot/backup-hold.ts'
 export { logBytesMaxOf } from './log/log-budget.ts'
 // Coprocessors compare their range's level with this table.
-export { featureLevels, replayLevels } from '@base-kv/landscape'
+export { replayLevels } from '@base-kv/landscape'

@@ -6,6 +6,7 @@
  */
 export { v1 } from '../generated/basekv.js'
 export { type ProtoFile, protoFiles, reflectionSchema } from '../generated/descriptors.js'
+export { capabilities } from './capabilities.ts'
 
 /** The first byte of a `RaftFrame` that holds `packed`: field 3, length-delimited. */
 export const PACKED_FRAME_TAG = 0x1a

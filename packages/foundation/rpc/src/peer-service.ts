@@ -1,5 +1,5 @@
 import { KvError, limits, type Log } from '@base-kv/base'
-import { PACKED_FRAME_TAG, v1 } from '@base-kv/protocol'
+import { capabilities, PACKED_FRAME_TAG, v1 } from '@base-kv/protocol'
 import type { PeerHandlers, PeerTiming } from './peer-types.ts'
 import {
   controlPath,
@@ -46,7 +46,7 @@ export function peerService(handlers: PeerHandlers, options: PeerServiceOptions)
     unary: {
       [helloPath]: (request, _call, reply) => {
         const hello = read(() => v1.HelloRequest.decode(request), 'HelloRequest')
-        reply(null, v1.HelloReply.encode({ answersProbes: true, ...handlers.hello(hello) }).finish())
+        reply(null, v1.HelloReply.encode({ ...capabilities.hello, ...handlers.hello(hello) }).finish())
       },
       [probePath]: (_request, _call, reply) =>
         reply(null, v1.ProbeReply.encode({ nowMs: Math.floor(Date.now()) }).finish()),

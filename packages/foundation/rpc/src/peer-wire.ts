@@ -1,5 +1,5 @@
 /** Definitions shared by peer-link.ts and peer-service.ts. */
-import { v1 } from '@base-kv/protocol'
+import { capabilities, v1 } from '@base-kv/protocol'
 import type { PeerTiming } from './peer-types.ts'
 
 export const helloPath = '/basekv.v1.Peer/Hello'
@@ -26,7 +26,7 @@ export const emptyFrame = new Uint8Array(0)
 export const slowLinkFrame: Uint8Array = v1.RaftFrame.encode({ isLinkSlow: true }).finish()
 
 /** The callee's first frame. A caller of release 0.8.0 sends packed frames and opens a control stream only if it says so. */
-export const firstFrame: Uint8Array = v1.RaftFrame.encode({ readsPacked: true, servesControl: true }).finish()
+export const firstFrame: Uint8Array = v1.RaftFrame.encode(capabilities.firstFrame).finish()
 
 export const defaultTiming: PeerTiming = {
   heartbeatMs: 1000,

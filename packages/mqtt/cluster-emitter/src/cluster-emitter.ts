@@ -10,7 +10,7 @@
 import { randomBytes } from 'node:crypto'
 import { deserialize, serialize } from 'node:v8'
 import { KvError, limits } from '@base-kv/base'
-import type { v1 } from '@base-kv/protocol'
+import { capabilities, type v1 } from '@base-kv/protocol'
 import { type ClientTlsOptions, openChannel, type TokenFunction, tokenOptions } from '@base-kv/rpc'
 import { checkFilter, checkTopic, passingTopicLimits } from '@base-kv/topics'
 import mqemitter from 'mqemitter'
@@ -184,7 +184,8 @@ export class ClusterEmitter {
    * heartbeat is skipped, unless this is the last one.
    * @returns resolves when each of those nodes has acknowledged it or disconnected
    */
-  async sendHeartbeat(heartbeat: v1.BrokerHeartbeat.$Properties): Promise<void> {
+  async sendHeartbeat(status: v1.BrokerHeartbeat.$Properties): Promise<void> {
+    const heartbeat = { ...status, ...capabilities.brokerStatus }
     const send = async (node: JoinedNode): Promise<void> => {
       this.#heartbeatPending.add(node)
       await new Promise<void>((done) => node.send({ heartbeat }, { done, lost: done }))

@@ -4,12 +4,13 @@
  */
 import { type Clock, limits, type Log, pollUntil, toKvError, WorkThrottle } from '@base-kv/base'
 import { realClock, realLoopCpuMs, realProcessCpuMs, realRandom, realTimers } from '@base-kv/config'
-import { type Command, emptyLandscape, type Landscape, PLACEMENT_VERSION } from '@base-kv/landscape'
+import { type Command, emptyLandscape, type Landscape } from '@base-kv/landscape'
 import type { Overlay } from '@base-kv/overlay'
 import { NewReplicaFailed } from '@base-kv/range'
 import type { CommandResult } from '@base-kv/runtime/internal'
 import { executeCommand, type describeStores, type NodePeers } from '@base-kv/server'
 import { type Registers, NodeBalancers, type PinTarget, type BalancerControl } from '@base-kv/control'
+import { capabilities } from '@base-kv/protocol'
 import type { Storage } from '@base-kv/storage'
 import type { Store } from '@base-kv/store'
 import type { ChosenBalancers } from './choose-balancers.ts'
@@ -36,9 +37,9 @@ const HANDSHAKE_WAIT = { intervalMs: 50, timeoutMs: 10_000 }
 
 type Descriptors = ReturnType<typeof describeStores>
 
-/** Needed from the first descriptor on, before the balancers start. Without it, other nodes take this one for an old release. */
+/** Needed from the first descriptor on, before the balancers start. */
 export const withPlacementVersion = (stores: Descriptors): Descriptors =>
-  stores.map((store) => ({ ...store, statistics: { ...store.statistics, 'placement.version': PLACEMENT_VERSION } }))
+  stores.map((store) => ({ ...store, statistics: { ...store.statistics, ...capabilities.storeStatistics } }))
 
 export interface BalancingDeps {
   readonly config: NodeConfig

@@ -3,7 +3,7 @@
  * time. Also throttles the checks' scans and carries their reports.
  */
 import { limits, type StoreId } from '@base-kv/base'
-import { capabilities } from '@base-kv/landscape'
+import { capabilities } from '@base-kv/protocol'
 import type { BackgroundReading, Range, ReplicaReport } from '@base-kv/range'
 import { decodeProvenance, encodeProvenance, unknownProvenance } from '@base-kv/storage'
 import type { PeerMessage } from '../transport/peer-messages.ts'
@@ -68,7 +68,7 @@ export class ReplicaChecks implements BackgroundReading {
 
   /** The provenance follows the digest. */
   report(range: Range, to: StoreId, { replica, index, digest, provenance = unknownProvenance }: ReplicaReport): void {
-    const { hasProvenance } = capabilities
+    const { hasProvenance } = capabilities.checkReport
     const digests = Buffer.concat(digest === '' ? [] : [Buffer.from(digest, 'hex'), encodeProvenance(provenance)])
     this.#context.send(to, 'checkReport', { range: range.id, fromReplica: replica, index, digests, hasProvenance })
   }

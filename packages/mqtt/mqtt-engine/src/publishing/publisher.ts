@@ -1,5 +1,6 @@
 /** Publishes a message: retain, match, enqueue, emit, copy to shared subscriptions, then the host's `published`. */
 import type { BrokerState } from '@base-kv/state-client'
+import { capabilities } from '@base-kv/protocol'
 import type { Dispatched, Dispatcher } from './dispatcher.ts'
 import { topicMatcher } from './enqueue.ts'
 import type { GroupPublisher } from '../groups/group-publisher.ts'
@@ -19,8 +20,6 @@ import { within } from '../within.ts'
  * independently, because two batches can wait for each other on different topics.
  */
 const TOGETHER_MS = 100
-/** Every broker has these, but one of 0.8.0 relies on them only if the heartbeat says so. */
-const CAPABILITIES = { detaches: true, handsOver: true }
 
 export interface PublisherDeps {
   readonly tenant: string
@@ -76,7 +75,7 @@ export class Publisher {
     const isHeartbeat = topic === `$SYS/${broker.id}/heartbeat`
     if (isHeartbeat || topic === `$SYS/${broker.id}/birth`) {
       const rulesDigest = broker.access?.rulesDigest()
-      packet.properties = { ...CAPABILITIES, ...(rulesDigest && { rulesDigest }) }
+      packet.properties = { ...capabilities.brokerHeartbeat, ...(rulesDigest && { rulesDigest }) }
     }
     if (!isHeartbeat) return this.#lanes.add(one)
     // A late heartbeat would trigger wills, so it skips the line, under a name with a sequence of its own.
