@@ -228,7 +228,7 @@ test('TypeScript accepts the store for both versions of Keyv, and finds the type
 })
 
 test.each(['node10', 'node16'])(
-  'with the resolution %s, the store is a KeyvStoreAdapter, and still has the types of release 0.7.0',
+  'with the resolution %s, the store is a KeyvStoreAdapter, and keeps its own result types',
   async (name) => {
     const source = `import { KeyvBaseKv } from 'base-kv/keyv'
       import { KeyvBaseKv as ClientOnly } from 'base-kv-client/keyv'
@@ -241,18 +241,18 @@ test.each(['node10', 'node16'])(
       export const cacheable = new Cacheable({ secondary: store })
 
       type Same<A, B> = (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : false
-      type Released = [Promise<string | undefined>, Promise<(string | undefined)[]>, Promise<boolean[]>, Promise<boolean | boolean[]>]
+      type Results = [Promise<string | undefined>, Promise<(string | undefined)[]>, Promise<boolean[]>, Promise<boolean | boolean[]>]
       const untyped = JSON.parse('')
       const results = [store.get(untyped), store.getMany(untyped), store.setMany(untyped), store.deleteMany(untyped)] as const
-      export const called: Same<typeof results, Readonly<Released>> = true
+      export const called: Same<typeof results, Readonly<Results>> = true
       type Result<Name extends 'get' | 'getMany' | 'setMany' | 'deleteMany'> = ReturnType<KeyvBaseKv[Name]>
-      export const declared: Same<[Result<'get'>, Result<'getMany'>, Result<'setMany'>, Result<'deleteMany'>], Released> = true
-      export const mapped: Released[0][] = ['key'].map(store.get, store)
+      export const declared: Same<[Result<'get'>, Result<'getMany'>, Result<'setMany'>, Result<'deleteMany'>], Results> = true
+      export const mapped: Results[0][] = ['key'].map(store.get, store)
       export class Subclass extends KeyvBaseKv {
-        override get(key: string): Released[0] { return super.get(key) }
-        override getMany(keys: readonly string[]): Released[1] { return super.getMany(keys) }
-        override setMany(entries: Parameters<KeyvBaseKv['setMany']>[0]): Released[2] { return super.setMany(entries) }
-        override deleteMany(keys: readonly string[]): Released[3] { return super.deleteMany(keys) }
+        override get(key: string): Results[0] { return super.get(key) }
+        override getMany(keys: readonly string[]): Results[1] { return super.getMany(keys) }
+        override setMany(entries: Parameters<KeyvBaseKv['setMany']>[0]): Results[2] { return super.setMany(entries) }
+        override deleteMany(keys: readonly string[]): Results[3] { return super.deleteMany(keys) }
       }`
     expect(
       await compileErrors(
