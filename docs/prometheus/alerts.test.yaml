@@ -384,14 +384,14 @@ tests:
 
   - interval: 1m
     input_series:
-      - series: base_kv_inbox_dropped_total{job="base-kv", instance="n1", which="newest"}
+      - series: base_kv_inbox_dropped_active_total{job="base-kv", instance="n1", which="newest"}
         values: 0x25 1x4
-      - series: base_kv_inbox_dropped_total{job="base-kv", instance="n2", which="newest"}
+      - series: base_kv_inbox_dropped_active_total{job="base-kv", instance="n2", which="newest"}
         values: 0x30
-      - series: base_kv_inbox_dropped_total{job="base-kv", instance="n1", which="oldest"}
+      - series: base_kv_inbox_dropped_active_total{job="base-kv", instance="n1", which="oldest"}
         values: 0x30
       # The loss was long ago, and the node restarts.
-      - series: base_kv_inbox_dropped_total{job="base-kv-healthy", instance="n1", which="newest"}
+      - series: base_kv_inbox_dropped_active_total{job="base-kv-healthy", instance="n1", which="newest"}
         values: 0x5 7x19 0x4
       # A device never returns, and loses every new message.
       - series: base_kv_inbox_dropped_total{job="base-kv-dead-device", instance="n1", which="newest"}

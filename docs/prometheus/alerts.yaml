@@ -169,12 +169,9 @@ groups:
         annotations:
           summary: 'The room for MQTT backlogs on {{ $labels.instance }} is running short'
 
-      # Clients that have been away for 10 minutes do not count. Nodes up to release 0.7.0 have only the second metric.
+      # Clients that have been away for 10 minutes do not count.
       - alert: BaseKvMqttMessagesLost
-        expr: |
-          sum without (instance) (
-            increase(base_kv_inbox_dropped_active_total[10m]) or increase(base_kv_inbox_dropped_total[10m])
-          ) > 0
+        expr: sum without (instance) (increase(base_kv_inbox_dropped_active_total[10m])) > 0
         labels: { severity: warning }
         annotations:
           summary: 'Full MQTT queues have dropped their {{ $labels.which }} messages'

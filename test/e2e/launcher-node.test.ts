@@ -1,13 +1,13 @@
 /** Which Node.js a clone accepts. The launcher runs in a miniature clone, with a stand-in for npm. */
 import { spawnSync } from 'node:child_process'
-import { cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import { root } from '../harness/cli.ts'
 import { preload } from '../harness/preload.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
-function launchOn(version: string, [script = '', ...args]: string[], { hasOwnNode = false } = {}) {
+function launchOn(version: string, [script = '', ...args]: string[]) {
   using clone = temporaryFolder()
   const at = (path: string) => join(clone.path, path)
   for (const path of ['bin', 'scripts', 'package.json', 'package-lock.json'])
@@ -15,13 +15,9 @@ function launchOn(version: string, [script = '', ...args]: string[], { hasOwnNod
   writeFileSync(at('scripts/arch.mjs'), 'console.log(process.execPath)')
   mkdirSync(at('tools'))
   writeFileSync(at('tools/npm'), '#!/bin/sh\nmkdir -p node_modules', { mode: 0o755 })
-  if (hasOwnNode) {
-    mkdirSync(at('node_modules/.bin'), { recursive: true })
-    symlinkSync(process.execPath, at('node_modules/.bin/node'))
-  }
   const imitation = preload(`Object.defineProperty(process.versions, 'node', { value: '${version}' })`)
   const { status, stdout, stderr } = spawnSync(process.execPath, [imitation, at(script), ...args], {
-    env: { PATH: [at('tools'), process.env.PATH].join(delimiter), npm_node_execpath: process.execPath },
+    env: { PATH: [at('tools'), process.env.PATH].join(delimiter) },
     encoding: 'utf8',
   })
   return { status, stdout: stdout.trim(), stderr, hasDownloaded: existsSync(at('node_modules')) }
@@ -44,12 +40,5 @@ test.each([
     status: 1,
     stderr: `error LAUNCH: base-kv does not run on Node.js ${version}; use Node.js 26.15 or later\n`,
     hasDownloaded: false,
-  })
-})
-
-test("a clone that was updated from 0.7.0 leaves that release's Node.js for the user's", () => {
-  expect(launchOn('24.21.0', ['scripts/launch.mjs', 'arch'], { hasOwnNode: true })).toMatchObject({
-    status: 0,
-    stdout: process.execPath,
   })
 })

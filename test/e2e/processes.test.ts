@@ -80,7 +80,7 @@ test('three machines bootstrap with one voter each, and the nodes end with a kil
   first!.child.kill('SIGKILL')
   await until('its nodes end', () => !orphans.some(isAlive))
   await until('a write', () => cluster.ok(['put', 'k', 'v']))
-  // Scripts for release 0.4.0 remove a dead machine one node at a time.
+  // A script can remove a dead machine one node at a time.
   for (const node of ['n1', 'n1-2'])
     await until(`the removal of ${node}`, async () => (await decommission(node)).code === 0)
 })

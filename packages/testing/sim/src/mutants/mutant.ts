@@ -9,15 +9,9 @@ export interface Mutant {
   readonly edits: readonly Edit[]
   /** The mode that runs it, instead of bare cores. An MQTT service selects complete nodes with brokers. */
   readonly among?: 'liveness' | 'stores' | 'stores-liveness' | 'nodes' | 'data' | 'data-scenarios' | BrokerStore
-  /**
-   * The name of the scenario that catches the bug. The seed then varies only its timing. Absent except with `data-scenarios`.
-   * @internal
-   */
+  /** The name of the scenario that catches the bug. The seed then varies only its timing. Absent except with `data-scenarios`. */
   readonly scenario?: string
-  /**
-   * With `nodes`: the episode that catches the bug. Every run of the search then ends with it. Absent if any run can catch it.
-   * @internal
-   */
+  /** With `nodes`: the episode that catches the bug. Every run of the search then ends with it. Absent if any run can catch it. */
   readonly episode?: EpisodeName
   /** The seed that last caught it, and at which the search starts. */
   readonly seed: number
