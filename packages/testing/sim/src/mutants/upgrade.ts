@@ -13,6 +13,6 @@ export const upgradeMutants: readonly Mutant[] = [
         replace: 'return range.members',
       },
     ],
-    seed: 4,
+    seed: 44,
   },
 ]
