@@ -27,7 +27,7 @@ let release: string
   test(
     'fail no call at level 5, and every feature works in each mix of nodes',
     async () => {
-      await using nodes = await TestCluster.reserve({ failover: true })
+      await using nodes = await TestCluster.reserve()
       using oldClient = await startPrevious(nodes)
       const client = nodes.kv
       await nodes.ok(['range', 'split', '--key', 'h'], { checkout: release })
@@ -55,7 +55,7 @@ let release: string
   test(
     'fail no call at level 1, which the first upgraded node raises',
     async () => {
-      await using nodes = await TestCluster.reserve({ ...fixtureCluster, nodes: 3, failover: true })
+      await using nodes = await TestCluster.reserve({ ...fixtureCluster, nodes: 3 })
       unpackCluster('0.1.0/three-nodes', nodes)
       using oldClient = await startPrevious(nodes)
       await untilLevel(nodes, 1)
