@@ -23,7 +23,7 @@ export class Cipher {
   constructor(secret: string | null) {
     this.#keys = (secret ?? '')
       .split(',')
-      .filter((one) => one !== '')
+      .filter((one) => one.trim() !== '')
       .map((one) => createSecretKey(Buffer.from(hkdfSync('sha256', one, 'base-kv', 'gossip v1', 32))))
   }
 
