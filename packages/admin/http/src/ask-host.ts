@@ -38,7 +38,7 @@ export async function askHost(
     if (reply.status === 200) return json
     throw new HttpError(reply.status, json.code, json.detail, {
       ...(json.hint && { hint: json.hint }),
-      reason: receivedReason(json.reason, json.detail),
+      reason: receivedReason(json.reason),
       ...(json.errors && { errors: json.errors }),
     })
   }

@@ -62,6 +62,6 @@ async function decode<Json>(bytes: Uint8Array): Promise<Json> {
   const isKnown = (text: string): text is KvErrorCode => Object.hasOwn(errorCodes, text)
   throw new KvError(isKnown(code) ? code : 'InternalError', detail, {
     ...(hint && { hint }),
-    reason: receivedReason(reason, detail),
+    reason: receivedReason(reason),
   })
 }

@@ -1,5 +1,5 @@
 /** Which stores may lead and take replicas, and why the others may not. Problems are judged per node. */
-import { formatSize, type RangeId, type StoreId } from '@base-kv/base'
+import { formatDuration, formatSize, type RangeId, type StoreId } from '@base-kv/base'
 import {
   debtImpairment,
   highestLevel,
@@ -14,7 +14,7 @@ import {
   supportedLevelOf,
   voterImpairment,
 } from '@base-kv/landscape'
-import { durationText, type Finding, freeShareToKeep, freeShareToTake, type View } from '@base-kv/runtime/internal'
+import { type Finding, freeShareToKeep, freeShareToTake, type View } from '@base-kv/runtime/internal'
 
 /** A member that has been silent for longer may be dead. */
 export const SILENT_MAX_MS = 2_000
@@ -67,7 +67,7 @@ function stalled({ node, host, statistics }: StoreDescriptor, view: StoreView, l
         rule: 'diskStalledMs',
         measured,
         limit,
-        reason: `the disk of ${node} is hung (a write has taken ${durationText(limit)} or more)`,
+        reason: `the disk of ${node} is hung (a write has taken ${formatDuration(limit)} or more)`,
       }
 }
 
@@ -107,7 +107,7 @@ function slow({ id, node, statistics }: StoreDescriptor, { landscape }: StoreVie
   const median = others.sort((a, b) => a - b)[(others.length - 1) >> 1] ?? Number.POSITIVE_INFINITY
   const limit = Math.max(SLOW_DELAY_MS, SLOW_FACTOR * median)
   if (measured <= limit) return null
-  const reason = `${node} is slow (work waits ${durationText(measured)} for its CPU or disk; ${durationText(limit)} is tolerated)`
+  const reason = `${node} is slow (work waits ${formatDuration(measured)} for its CPU or disk; ${formatDuration(limit)} is tolerated)`
   return { rule: 'nodeDelayMs', measured, limit, reason }
 }
 
@@ -132,7 +132,7 @@ function warmingUp({ id, node }: StoreDescriptor, view: StoreView): Problem | nu
     measured: health.forMs,
     limit,
     waitMs: limit - health.forMs,
-    reason: `${node} restarted recently (it may lead once it has run for ${durationText(limit)})`,
+    reason: `${node} restarted recently (it may lead once it has run for ${formatDuration(limit)})`,
   }
 }
 
@@ -251,4 +251,4 @@ export function joiningMs({ health }: StoreView): number {
   return Math.max(0, JOINING_MS - Math.min(...ages))
 }
 
-export const JOINING = `a node has just joined, and more may follow within ${durationText(JOINING_MS)}`
+export const JOINING = `a node has just joined, and more may follow within ${formatDuration(JOINING_MS)}`

@@ -6,6 +6,7 @@
 import {
   assert,
   type Clock,
+  formatDuration,
   type KvErrorCode,
   limits,
   type Random,
@@ -26,7 +27,6 @@ import { type Configured, instantiate, type Override, sharedRulesOf, settingsOf 
 import { MoveLog, type MoveRecord } from './move-log.ts'
 import { NewLeaderships } from './new-leaderships.ts'
 import { PluginRunner } from './plugin-runner.ts'
-import { durationText } from './quantities.ts'
 import { RangeGuards } from './range-guards.ts'
 import { problemsOf } from './rules.ts'
 import { agreedHistory, type HistoryReport } from './shared-history.ts'
@@ -348,7 +348,7 @@ export class Controller {
           balancer,
           'failed',
           command,
-          `${result.why}; retrying in ${durationText(pauseMs)} at the earliest`,
+          `${result.why}; retrying in ${formatDuration(pauseMs)} at the earliest`,
           result.code,
         )
       }

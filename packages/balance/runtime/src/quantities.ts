@@ -11,8 +11,6 @@ export const percentText = (share: number): string => `${rounded(100 * share)}%`
 export const rateText = (perSecond: number, unit: 'keys' | 'reads' = 'keys'): string =>
   `${rounded(perSecond)} ${unit}/s`
 
-export { formatDuration as durationText } from '@base-kv/base'
-
 export const countText = (count: number, noun: string): string => `${grouped(count)} ${noun}${count === 1 ? '' : 's'}`
 
 const MEASUREMENT = / ?\b\d[\d,.]*(?:%| (?:keys|reads|[µm]?s|min|h|d|(?:[KMGT]i)?B)\b)/g

@@ -43,5 +43,5 @@ type CallerReason = 'noToken' | 'handshakeFailed' | 'batchTooLarge' | 'foreignCl
 export type ErrorReason = SentReason | DialReason | CallerReason
 
 /** The reason of an error from another process. A reason of a later release matches no comparison, so it is passed on as it is. */
-export const receivedReason = (sent: string | null | undefined, _message?: string): ErrorReason | undefined =>
+export const receivedReason = (sent: string | null | undefined): ErrorReason | undefined =>
   (sent as ErrorReason | '') || undefined

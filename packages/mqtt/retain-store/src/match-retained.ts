@@ -4,7 +4,6 @@
  */
 import { contains } from '@base-kv/base'
 import type { RangeReader } from '@base-kv/range'
-import { getMany } from '@base-kv/storage'
 import { viewPages } from '@base-kv/service-common'
 import {
   afterLevels,
@@ -151,10 +150,7 @@ export class MatchRetained {
       .map((path) => ({ path, key: Buffer.concat([this.#prefix, Buffer.from(path, 'latin1')]) }))
       .filter(({ key }) => contains(boundary, key))
     this.#lookedUp += candidates.length
-    const values = await getMany(
-      view,
-      candidates.map(({ key }) => key),
-    )
+    const values = await view.getMany(candidates.map(({ key }) => key))
     return candidates.map(({ path }, at) => ({ text: path, path, value: values[at] ?? NO_VALUE }))
   }
 

@@ -1,5 +1,5 @@
 /** range transfer, replicas, split, merge. */
-import { compareKeys, KvError, receivedReason, showBytes, toKvError } from '@base-kv/base'
+import { compareKeys, KvError, showBytes, toKvError } from '@base-kv/base'
 import {
   chosenPair,
   chosenRange,
@@ -35,7 +35,7 @@ export async function transfer(flags: ClientFlags & RangeSelector & { to: string
     const range = await client.transfer(request).catch(async (thrown: unknown): Promise<Range> => {
       const { reason, message } = toKvError(thrown)
       // A management reply has no field for the reason.
-      if (receivedReason(reason, message) !== 'alreadyLeader') throw thrown
+      if (reason !== 'alreadyLeader') throw thrown
       const now = clusterView(await client.describe({ rangeIds: [rangeId] })).ranges.find(({ id }) => id === rangeId)
       if (!now) throw thrown
       const body = { range: rangeId, kind: 'leader', durationMs: request.pinMs }

@@ -2,18 +2,10 @@
  * Merges small adjacent ranges that have been cold for long, or whose boundary costs more than it gains (warm-merge.ts), unless
  * an operator pinned the split between them.
  */
-import { compareKeys, formatSize } from '@base-kv/base'
+import { compareKeys, formatDuration, formatSize } from '@base-kv/base'
 import { levelOf, LOAD_SCALES_MS, type RouteEntry, SERVING_LEVEL } from '@base-kv/landscape'
 import type { Balancer, Evidence, Finding, Move, Outcome, RuleSpec, View } from '@base-kv/runtime/internal'
-import {
-  durationText,
-  leaderWorkOf,
-  newMembers,
-  notNegative,
-  percentText,
-  rangeUsage,
-  rateText,
-} from '@base-kv/runtime/internal'
+import { leaderWorkOf, newMembers, notNegative, percentText, rangeUsage, rateText } from '@base-kv/runtime/internal'
 import { CoolDowns, type CoolDownState } from '../cool-downs.ts'
 import { Findings } from '../findings.ts'
 import { workText } from '../load/load-text.ts'
@@ -177,14 +169,14 @@ function judgeCold(
   const limit = view.rules.coldForMs as number
   const waitMs = Math.max(coolDowns.leftMs(left.range.id, limit), coolDowns.leftMs(right.range.id, limit))
   const small = `${pairText({ left, right })} hold only ${formatSize(size.measured)}`
-  if (waitMs === 0) return { ...size, reason: `${small}, and have been nearly idle for ${durationText(limit)}` }
+  if (waitMs === 0) return { ...size, reason: `${small}, and have been nearly idle for ${formatDuration(limit)}` }
   return {
     status: 'waiting',
     rule: 'coldForMs',
     measured: limit - waitMs,
     limit,
     waitMs,
-    reason: `${small}, and merge once they have been nearly idle for ${durationText(limit)} (coldForMs)`,
+    reason: `${small}, and merge once they have been nearly idle for ${formatDuration(limit)} (coldForMs)`,
   }
 }
 

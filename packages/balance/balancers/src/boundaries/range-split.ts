@@ -1,17 +1,8 @@
 /** Splits ranges that are too large, hot by an operator's rule, or worth splitting for load (load-split.ts). */
-import { formatSize, type StoreId } from '@base-kv/base'
+import { formatDuration, formatSize, type StoreId } from '@base-kv/base'
 import type { RangeDescriptor, RouteEntry, SplitHint, StoreDescriptor } from '@base-kv/landscape'
 import type { Balancer, Evidence, Finding, Move, Outcome, RuleSpec, View } from '@base-kv/runtime/internal'
-import {
-  countText,
-  durationText,
-  notNegative,
-  percentText,
-  rateOf,
-  rateText,
-  share,
-  wholeFrom,
-} from '@base-kv/runtime/internal'
+import { countText, notNegative, percentText, rateOf, rateText, share, wholeFrom } from '@base-kv/runtime/internal'
 import { CoolDowns, type CoolDownState } from '../cool-downs.ts'
 import { JOINING_MS, joiningMs } from '../eligible.ts'
 import { Findings } from '../findings.ts'
@@ -285,7 +276,7 @@ class SplitPlan {
       : {
           ...latency,
           status: 'blocked',
-          reason: `the range is busy, but a key access takes ${durationText(latency.measured / 1e6)}, and ioNanosLimitPerRange stops splits at ${durationText(latency.limit / 1e6)}`,
+          reason: `the range is busy, but a key access takes ${formatDuration(latency.measured / 1e6)}, and ioNanosLimitPerRange stops splits at ${formatDuration(latency.limit / 1e6)}`,
         }
   }
 

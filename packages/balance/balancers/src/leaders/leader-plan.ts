@@ -1,9 +1,8 @@
 /** The leader transfers of one evaluation. Each is chosen as if the earlier ones were done. */
-import type { RangeId, StoreId, Term } from '@base-kv/base'
+import { formatDuration, type RangeId, type StoreId, type Term } from '@base-kv/base'
 import { type RouteEntry, storeOf } from '@base-kv/landscape'
 import {
   countText,
-  durationText,
   type Evidence,
   leaderWorkOf,
   type LoadMeasure,
@@ -367,7 +366,7 @@ export class LeaderPlan {
           measured: COOL_DOWN_MS - waitMs,
           limit: COOL_DOWN_MS,
           waitMs,
-          reason: `the leader changed recently, and stays for at least ${durationText(COOL_DOWN_MS)}`,
+          reason: `the leader changed recently, and stays for at least ${formatDuration(COOL_DOWN_MS)}`,
         }
   }
 

@@ -4,9 +4,9 @@
  * A plan weighs ranges by their mean load over one time scale. The gate checks a move against the other scales: the
  * imbalance must still be there, and counts as clear only if it also shows in the sustained load and over a longer time.
  */
-import type { StoreId } from '@base-kv/base'
+import { formatDuration, type StoreId } from '@base-kv/base'
 import { LOAD_SCALES_MS } from '@base-kv/landscape'
-import { durationText, type Evidence, type LoadMeasure, type Timestamps, type View } from '@base-kv/runtime/internal'
+import { type Evidence, type LoadMeasure, type Timestamps, type View } from '@base-kv/runtime/internal'
 import type { Distribution } from '../placement/distribution.ts'
 import type { Problem } from '../eligible.ts'
 import { type BackOffPolicy, Imbalances, type ImbalanceSources, type ImbalanceState } from './imbalances.ts'
@@ -131,12 +131,12 @@ export class LoadGate {
     const lastedMs = this.#lastedMs(from, to)
     const sum = this.#payoff(from, to, { load, bytes }, lastedMs, factor)
     if (backOffMs - lastedMs > sum.waitMs) {
-      const reason = `the imbalance returned after an earlier move, so this time it must last ${durationText(backOffMs)}`
+      const reason = `the imbalance returned after an earlier move, so this time it must last ${formatDuration(backOffMs)}`
       return { rule: 'loadBackOffMs', measured: lastedMs, limit: backOffMs, waitMs: backOffMs - lastedMs, reason }
     }
     if (sum.waitMs > 0) return isClear ? sum : { ...sum, reason: `${sum.reason} while the load is new or unsteady` }
     const waitMs = this.gapWaitMs(from, to, load)
-    const reason = `the difference is new, and must last ${durationText(GAP_MIN_MS)} so that both nodes can confirm it`
+    const reason = `the difference is new, and must last ${formatDuration(GAP_MIN_MS)} so that both nodes can confirm it`
     return waitMs === 0
       ? null
       : { rule: 'imbalanceMs', measured: GAP_MIN_MS - waitMs, limit: GAP_MIN_MS, waitMs, reason }

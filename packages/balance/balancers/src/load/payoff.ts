@@ -5,8 +5,8 @@
  * is as long as the cause has lasted so far, less the time until the change takes effect. The cost is the requests that
  * the change holds up, and the data that it copies.
  */
-import { formatSize } from '@base-kv/base'
-import { durationText, type Finding } from '@base-kv/runtime/internal'
+import { formatDuration, formatSize } from '@base-kv/base'
+import { type Finding } from '@base-kv/runtime/internal'
 
 const SECOND = 1_000
 const MIB = 1_048_576
@@ -64,9 +64,9 @@ export function payoff(change: Change): Payoff {
 function reasonOf({ kind, bytes, lastedMs }: Change, dueMs: number, waitMs: number): string {
   const effort = CHANGES[kind].noun + (bytes > 0 ? ` and copying ${formatSize(bytes)}` : '')
   const cause = kind === 'split' || kind === 'merge' ? 'this load' : 'the imbalance'
-  if (waitMs === 0) return `${cause} has lasted the ${durationText(dueMs)} needed to justify ${effort}`
+  if (waitMs === 0) return `${cause} has lasted the ${formatDuration(dueMs)} needed to justify ${effort}`
   if (waitMs === Infinity) return `this is too little to justify ${effort}`
   const age =
-    lastedMs < SECOND ? 'has just begun' : `has lasted about ${durationText(SECOND * Math.floor(lastedMs / SECOND))}`
-  return `${cause} ${age}, and must last ${durationText(SECOND * Math.ceil(dueMs / SECOND))} to justify ${effort}`
+    lastedMs < SECOND ? 'has just begun' : `has lasted about ${formatDuration(SECOND * Math.floor(lastedMs / SECOND))}`
+  return `${cause} ${age}, and must last ${formatDuration(SECOND * Math.ceil(dueMs / SECOND))} to justify ${effort}`
 }

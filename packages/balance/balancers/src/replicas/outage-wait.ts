@@ -3,9 +3,9 @@
  * the store returns. Unless an operator has set the rule, the wait therefore grows with the data.
  * A store that keeps returning and failing again uses up that wait.
  */
-import { formatSize, type StoreId } from '@base-kv/base'
+import { formatDuration, formatSize, type StoreId } from '@base-kv/base'
 import { MACHINE_ATTRIBUTE } from '@base-kv/landscape'
-import { durationText, OUTAGE_MAX_MS, rangeUsage, type View } from '@base-kv/runtime/internal'
+import { OUTAGE_MAX_MS, rangeUsage, type View } from '@base-kv/runtime/internal'
 
 /** A quarter of the time that a busy node needs to copy it. */
 const WAIT_MS_PER_GIB = 30_000
@@ -52,7 +52,7 @@ export class OutageWaits {
     const downtimeMs = health.get(store)?.downtimeMs ?? 0
     const limit = Math.max(0, Math.max(OUTAGE_MAX_MS, single.limit) - downtimeMs)
     return limit < single.limit
-      ? { limit, reason: `again, after ${durationText(downtimeMs)} of recent downtime` }
+      ? { limit, reason: `again, after ${formatDuration(downtimeMs)} of recent downtime` }
       : single
   }
 

@@ -1,7 +1,7 @@
 /** The replica moves of one evaluation. Each is chosen as if the earlier ones were done, so they do not pile up on one store. */
-import type { RangeId, StoreId } from '@base-kv/base'
+import { formatDuration, type RangeId, type StoreId } from '@base-kv/base'
 import type { RouteEntry, StoreDescriptor } from '@base-kv/landscape'
-import { durationText, type Evidence, type Move, type View } from '@base-kv/runtime/internal'
+import { type Evidence, type Move, type View } from '@base-kv/runtime/internal'
 import { CoolDowns } from '../cool-downs.ts'
 import { Findings, isStable } from '../findings.ts'
 import { COPY_POLICY, heldBack, justified, LoadGate } from '../load/load-gate.ts'
@@ -13,7 +13,7 @@ import type { Giver } from '../placement/placement-types.ts'
 
 /** After a membership change, a range is not rebalanced for this long. */
 export const COOL_DOWN_MS = 30_000
-export const COOLING_DOWN = `the range's replicas changed recently, and stay for at least ${durationText(COOL_DOWN_MS)}`
+export const COOLING_DOWN = `the range's replicas changed recently, and stay for at least ${formatDuration(COOL_DOWN_MS)}`
 /** A membership change takes at most this long, unless its range is large. */
 export const CHANGE_MAX_MS = 600_000
 /** A leader executes only a few moves at once, and by then there is a new plan. */

@@ -5,9 +5,9 @@
  * dropped without a replacement. A decommissioned voter is replaced at once, or dropped if no other store exists. No
  * change leaves a range with fewer healthy voters than it has now or than its target, whichever is less.
  */
-import type { StoreId } from '@base-kv/base'
+import { formatDuration, type StoreId } from '@base-kv/base'
 import type { RangeDescriptor, RouteEntry } from '@base-kv/landscape'
-import { countText, durationText, type Evidence, mayHoldVersion } from '@base-kv/runtime/internal'
+import { countText, type Evidence, mayHoldVersion } from '@base-kv/runtime/internal'
 import { capacityProblem, impairmentOf, isDecommissioning, replacementProblem, SILENT_MAX_MS } from '../eligible.ts'
 import type { Members } from './move-targets.ts'
 import { COOL_DOWN_MS, COOLING_DOWN, type ReplicaPlan } from './replica-plan.ts'
@@ -255,7 +255,7 @@ function isDead(plan: ReplicaPlan, range: RangeDescriptor, id: StoreId, sharesMa
     measured,
     limit,
     waitMs: limit - measured,
-    reason: `store ${id} is down ${reason}; it can be replaced once it has been down for ${durationText(limit)}`,
+    reason: `store ${id} is down ${reason}; it can be replaced once it has been down for ${formatDuration(limit)}`,
   })
   return false
 }

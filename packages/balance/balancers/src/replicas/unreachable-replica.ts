@@ -2,16 +2,9 @@
  * Removes a member whose store is live but has no such replica, which the leader would otherwise probe forever.
  * Always on. replica-count.ts then adds a new replica, and also handles absent stores.
  */
-import type { RangeId, StoreId } from '@base-kv/base'
+import { formatDuration, type RangeId, type StoreId } from '@base-kv/base'
 import { storeOf } from '@base-kv/landscape'
-import {
-  type Balancer,
-  durationText,
-  type Move,
-  notNegative,
-  type Outcome,
-  type RuleSpec,
-} from '@base-kv/runtime/internal'
+import { type Balancer, type Move, notNegative, type Outcome, type RuleSpec } from '@base-kv/runtime/internal'
 import { leadersTime } from '../cool-downs.ts'
 import { Findings } from '../findings.ts'
 
@@ -57,7 +50,7 @@ export const unreachableReplica: Balancer<MissingSince> = {
             measured,
             limit,
             waitMs: limit - measured,
-            reason: `the replica on ${host.node} is missing, and is removed from the range if that lasts ${durationText(limit)}`,
+            reason: `the replica on ${host.node} is missing, and is removed from the range if that lasts ${formatDuration(limit)}`,
           })
         } else if (lost === undefined || member < lost) [lost, missingMs] = [member, measured]
       }
@@ -82,7 +75,7 @@ export const unreachableReplica: Balancer<MissingSince> = {
         rule: 'zombieProbeDelayMs',
         measured: missingMs,
         limit,
-        reason: `the replica on ${findings.name(lost)} has been missing for ${durationText(limit)}`,
+        reason: `the replica on ${findings.name(lost)} has been missing for ${formatDuration(limit)}`,
       })
     }
     return { ...findings.outcome(state, moves, 'no running node has lost a replica'), timestamps }

@@ -1,9 +1,9 @@
 /** A read view whose reads count as load. */
-import { getMany, type Key, type LoadingView, type RangeIterator, type RangeView } from '@base-kv/storage'
+import type { Key, RangeIterator, RangeView } from '@base-kv/storage'
 import type { LoadWindow } from './load-window.ts'
 import type { RequestUsage } from './request-usage.ts'
 
-export function meteredView(view: RangeView, window: LoadWindow, usage: RequestUsage): LoadingView {
+export function meteredView(view: RangeView, window: LoadWindow, usage: RequestUsage): RangeView {
   const count = (key: Key, value: Uint8Array | undefined): void => {
     const bytes = key.length + (value?.length ?? 0)
     window.paged(key, bytes)
@@ -19,7 +19,7 @@ export function meteredView(view: RangeView, window: LoadWindow, usage: RequestU
       return value
     },
     async getMany(keys) {
-      const values = await getMany(view, keys)
+      const values = await view.getMany(keys)
       for (const [at, key] of keys.entries()) count(key, values[at])
       return values
     },

@@ -111,9 +111,6 @@ export interface RangeView extends AsyncDisposable {
   close(): Promise<void>
 }
 
-/** Every view that the storage opens, or that wraps one. */
-export type LoadingView = RangeView & Required<Pick<RangeView, 'getMany'>>
-
 export interface ScanOptions {
   readonly start: Uint8Array | null
   readonly end: Uint8Array | null

@@ -4,16 +4,7 @@ import { slotKey } from './data-keys.ts'
 import { newestChange, type Memtable } from './memtable.ts'
 import { keyBytes, keyText } from './key-text.ts'
 import type { EngineView, Pair, Step } from '../engine.ts'
-import type {
-  Key,
-  KeySpace,
-  LoadingView,
-  RangeIterator,
-  RangeRecord,
-  RangeView,
-  ScanOptions,
-  Values,
-} from './data-port.ts'
+import type { Key, KeySpace, RangeIterator, RangeRecord, RangeView, ScanOptions, Values } from './data-port.ts'
 import type { PointReads } from '../point-reads.ts'
 import { valueOf } from './pair-meta.ts'
 import type { StoredRange } from './range-record.ts'
@@ -21,7 +12,7 @@ import { clipSegments, slotOf, type Segment } from './segments.ts'
 import { SlotScan } from './slot-scan.ts'
 import { decodeValue } from './value-codec.ts'
 
-export class BufferedView implements LoadingView {
+export class BufferedView implements RangeView {
   readonly #stored: StoredRange
   readonly #memtables: readonly Memtable[]
   readonly #view: EngineView
@@ -104,10 +95,6 @@ export class BufferedView implements LoadingView {
     })
   }
 }
-
-/** `view.getMany`, also for a view of an earlier release's shape. */
-export const getMany = (view: RangeView, keys: readonly Key[]): Values | Promise<Values> =>
-  view.getMany?.(keys) ?? keys.map((key) => view.get('user', key))
 
 const decoded = (stored: Uint8Array, value: Uint8Array | undefined): Uint8Array | undefined =>
   value && valueOf(decodeValue(stored, value))
