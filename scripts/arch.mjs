@@ -138,7 +138,9 @@ for (const folder of existsSync(links) ? Object.keys(packages) : []) {
 }
 for (const group of subfolders(join(root, 'packages'))) {
   for (const name of subfolders(join(root, 'packages', group))) {
-    if (!packages[`${group}/${name}`]) differences.push(`packages/${group}/${name} is not in architecture.json`)
+    // In an updated clone, a package that has moved leaves its build output behind.
+    if (!packages[`${group}/${name}`] && existsSync(join(root, 'packages', group, name, 'src')))
+      differences.push(`packages/${group}/${name} is not in architecture.json`)
   }
 }
 if (differences.length > 0) {
