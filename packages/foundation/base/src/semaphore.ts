@@ -7,8 +7,9 @@ export interface SemaphoreOptions {
   /**
    * The running calls stop counting once they have filled the semaphore for this long without one of them ending, so that
    * calls that hang do not block the others. Calls that are only slow renew each other's lease, so overload raises no limit.
+   * With `isPerCall`, each call instead stops counting this long after its start, so that a few slow ones keep no room.
    */
-  readonly lease?: { readonly durationMs: number; readonly timers: Timers }
+  readonly lease?: { readonly durationMs: number; readonly timers: Timers; readonly isPerCall?: boolean }
 }
 
 interface Waiter {
@@ -53,8 +54,10 @@ export class Semaphore {
    */
   acquire(start: (release: () => void) => void, weight = 1): () => void {
     let held: { weight: number } | null = null
+    let cancelOwnLease: (() => void) | undefined
     const release = (): void => {
       if (held) {
+        cancelOwnLease?.()
         held.weight -= weight
         this.#endLease()
       }
@@ -65,6 +68,7 @@ export class Semaphore {
       start: () => {
         held = this.#held
         held.weight += weight
+        if (this.#lease?.isPerCall) cancelOwnLease = this.#lease.timers.after(this.#lease.durationMs, release)
         start(release)
       },
     }
@@ -76,7 +80,7 @@ export class Semaphore {
   /** Starts the waiting calls for which there is room. */
   grant(): void {
     for (let next; (next = this.#waiting.at(0)) && !(next.start && this.isFull);) this.#waiting.shift()?.start?.()
-    if (!this.#lease || this.#held.weight === 0 || !this.isFull) return this.#endLease()
+    if (!this.#lease || this.#lease.isPerCall || this.#held.weight === 0 || !this.isFull) return this.#endLease()
     this.#cancelLease ??= this.#lease.timers.after(this.#lease.durationMs, () => {
       this.#cancelLease = null
       this.#held = { weight: 0 }

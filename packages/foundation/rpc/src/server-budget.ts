@@ -10,7 +10,7 @@ const SMALL_MESSAGE_BYTES = 16 * 1024
 const CONNECTION_SHARE = 1 / 16
 const HARD_CAP_FACTOR = 3
 const DECOMPRESSIONS_MAX = 8
-/** Clients that are slow to send their compressed requests block the others for this time. */
+/** A client that is slow to send its compressed request gives its slot up after this time. */
 const DECOMPRESSION_LEASE_MS = 250
 
 export class ServerBudget {
@@ -21,7 +21,7 @@ export class ServerBudget {
   /** The compressed requests that are being read. A small one can inflate a thousandfold. */
   readonly decompressions = new Semaphore({
     limit: DECOMPRESSIONS_MAX,
-    lease: { durationMs: DECOMPRESSION_LEASE_MS, timers },
+    lease: { durationMs: DECOMPRESSION_LEASE_MS, timers, isPerCall: true },
   })
   readonly #limits: RpcServerLimits
 

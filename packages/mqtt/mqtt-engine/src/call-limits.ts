@@ -22,7 +22,7 @@ export const newThrottle = (): Semaphore =>
 
 /** Bounds the bytes of large calls. Use it with `withReservation`. */
 export const newReservations = (roomBytes: () => number): Semaphore =>
-  new Semaphore({ limit: roomBytes, lease: { durationMs: RESERVATIONS_LEASE_MS, timers } })
+  new Semaphore({ limit: roomBytes, lease: { durationMs: RESERVATIONS_LEASE_MS, timers, isPerCall: true } })
 
 /** Runs a call that reads or writes this many bytes. A small one never waits. */
 export const withReservation = <Result>(
