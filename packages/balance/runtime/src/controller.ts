@@ -140,7 +140,7 @@ export class Controller {
   /** @param reports the latest report that each live store has published */
   history(reports: ReadonlyMap<StoreId, string>): void {
     // A suppression must outlive the store that recorded it, so the other stores take over its records.
-    const inherit = (store: StoreId, { moves = [] }: HistoryReport): void => {
+    const inherit = (store: StoreId, { moves }: HistoryReport): void => {
       const valid = moves.filter(({ atMs }) => atMs > this.#waivers.changedMs)
       if (store !== this.#options.local) this.#moves.inherit(valid, this.#deps.clock.monotonicMs())
     }
@@ -208,7 +208,7 @@ export class Controller {
       ...sharedRulesOf(this.#instances),
       reports,
       failures: [...reports.values()].flatMap(({ failures }) => failures.filter(({ untilMs }) => nowMs < untilMs)),
-      moves: [...reports.values()].flatMap(({ moves = [] }) => moves),
+      moves: [...reports.values()].flatMap(({ moves }) => moves),
       newlyLed: this.#leaderships.at(nowMs),
       waivedUntilMs: waiversByRange(route, reports),
       guards: this.#guards,

@@ -19,7 +19,7 @@ export function dataStalledSinceMs({ storage, poolReads }: DiskUsers, nowMs: num
 }
 
 /** How long a sync of the log has lately taken, without any wait for a hung disk. */
-export const usualSyncMs = ({ log }: Storage): number => log.recentSyncsMs[0] ?? 0
+export const usualSyncMs = ({ log }: Storage): number => log.recentSyncsMs[0]
 
 /** How long the store has been waiting for its disk; 0 if it is not. */
 export const diskStalledMs = (disk: DiskUsers, nowMs: number): number =>
@@ -35,7 +35,7 @@ export const currentSyncMs = (disk: DiskUsers, nowMs: number): number =>
  * @param probedMs the age of the oldest probe in progress
  */
 export function sustainedSyncMs(disk: DiskUsers, nowMs: number, probedMs: number): number {
-  const [lastSyncMs = 0, previousSyncMs = 0] = disk.storage.log.recentSyncsMs
+  const [lastSyncMs, previousSyncMs] = disk.storage.log.recentSyncsMs
   // A probe may wait for two syncs, so its age shows only that the disk is stalled.
   const waitedMs = Math.max(diskStalledMs(disk, nowMs), probedMs >= impairmentLimits.stalledMs ? probedMs : 0)
   const worstMs = syncTimeMs(waitedMs, lastSyncMs)
@@ -45,6 +45,6 @@ export function sustainedSyncMs(disk: DiskUsers, nowMs: number, probedMs: number
 
 /** The last sync was slow and the one before it was not, so it may have been an exception. */
 export function isSlowSyncUnconfirmed({ log }: Storage): boolean {
-  const [lastSyncMs = 0, previousSyncMs = 0] = log.recentSyncsMs
+  const [lastSyncMs, previousSyncMs] = log.recentSyncsMs
   return lastSyncMs >= impairmentLimits.slowSyncMs && previousSyncMs < impairmentLimits.slowSyncMs
 }
