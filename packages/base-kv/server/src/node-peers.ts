@@ -29,7 +29,6 @@ import {
   decodeRecreation,
   encodeRecreation,
   LinkStatus,
-  type PackedTransport,
   PeerStatuses,
   Store,
   type StoreTransport,
@@ -238,17 +237,10 @@ export class NodePeers implements StoreTransport, OperationForwarder {
 
   // ---- StoreTransport ----
 
-  readonly packed: PackedTransport = {
-    reaches: (store) => this.#byStore.has(store),
-    send: (to, frame, isControl) => {
-      const isSent = this.#byStore.get(to)?.link.sendFrame(frame, isControl) ?? false
-      if (isSent) this.frames.raft++
-      return isSent
-    },
-  }
-
-  send(to: StoreId, messages: readonly v1.RaftMessage.$Properties[]): void {
-    if (this.#byStore.get(to)?.link.send(messages)) this.frames.raft++
+  send(to: StoreId, frame: Buffer, isControl: boolean): boolean {
+    const isSent = this.#byStore.get(to)?.link.sendFrame(frame, isControl) ?? false
+    if (isSent) this.frames.raft++
+    return isSent
   }
 
   pullSnapshot(from: StoreId, request: v1.PullSnapshotRequest.$Properties): AsyncIterable<v1.SnapshotChunk> {

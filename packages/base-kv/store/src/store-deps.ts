@@ -25,9 +25,12 @@ export interface StoreOptions {
 
 /** The transport to other stores. Messages that cannot be sent are dropped. */
 export interface StoreTransport {
-  send(to: StoreId, messages: readonly v1.RaftMessage.$Properties[]): void
-  /** Without it, all messages go through `send`. */
-  readonly packed?: PackedTransport
+  /**
+   * @param frame packed messages
+   * @param isControl whether the frame holds only heartbeats and elections, which should not wait for earlier appends
+   * @returns false if the frame was dropped
+   */
+  send(to: StoreId, frame: Buffer, isControl: boolean): boolean
   pullSnapshot(from: StoreId, request: v1.PullSnapshotRequest.$Properties): AsyncIterable<v1.SnapshotChunk>
   /** Stores of that service on other nodes that are connected now. */
   reachable(service: string): readonly StoreId[]
@@ -39,17 +42,6 @@ export interface StoreTransport {
   probeLinks(): Promise<void>
   /** The name of another store's node. Null if it is unknown. */
   nodeOf(store: StoreId): string | null
-}
-
-/** Carries packed frames, which are cheaper to write and read than protobuf messages. */
-export interface PackedTransport {
-  /** Whether `store` is connected and reads packed frames. */
-  reaches(store: StoreId): boolean
-  /**
-   * @param isControl whether the frame holds only heartbeats and elections, which should not wait for earlier appends
-   * @returns false if the frame was dropped
-   */
-  send(to: StoreId, frame: Buffer, isControl?: boolean): boolean
 }
 
 export interface StoreDeps {

@@ -4,6 +4,8 @@ import { type Message, MessageType } from '@base-kv/raft'
 import { converged, put, putAt, splitAt, startStores, type StoreNode, test } from '@base-kv/sim/stores'
 import { until, VirtualTime } from '@base-kv/test-kit'
 import { Outbox } from '../src/transport/outbox.ts'
+import { unpackFrame } from '../src/transport/packed-frame.ts'
+import { toProtobuf } from '../src/transport/raft-wire.ts'
 
 /** An outbox that has just sent the append with index 1. `frames` lists the indexes in each later frame. */
 function busyOutbox() {
@@ -16,7 +18,9 @@ function busyOutbox() {
       clock: time,
       timers: time,
       log: silentLog,
-      transport: { send: (_to, messages) => void frames.push(messages.map(({ index }) => index!)) },
+      transport: {
+        send: (_to, frame) => frames.push(unpackFrame(frame).messages.map((one) => toProtobuf(one).index)) > 0,
+      },
     },
   )
   const append = (index: number, { isSpare = true, bytes = 1 } = {}) => {

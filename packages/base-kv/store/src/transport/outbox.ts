@@ -8,7 +8,7 @@ import { type Clock, KvError, type Log, type RangeId, type StoreId, type Timers 
 import type { Message } from '@base-kv/raft'
 import { splitByStream } from './control-messages.ts'
 import { packFrames } from './packed-frame.ts'
-import { type Outgoing, toWire, type WireMessage } from './raft-wire.ts'
+import { type Outgoing, type WireMessage } from './raft-wire.ts'
 import type { StoreTransport } from '../store-deps.ts'
 
 /** A frame with this much in it gains little from waiting. */
@@ -22,7 +22,7 @@ interface OutboxOptions {
 }
 
 interface OutboxDeps {
-  readonly transport: Pick<StoreTransport, 'send' | 'packed'>
+  readonly transport: Pick<StoreTransport, 'send'>
   readonly clock: Clock
   readonly timers: Timers
   readonly log: Log
@@ -121,10 +121,8 @@ export class Outbox {
     to.cancelTimer?.()
     to.cancelTimer = null
     try {
-      const { packed } = transport
-      if (!packed?.reaches(store)) return transport.send(store, messages.map(toWire))
       for (const { isControl, batch } of splitByStream(messages)) {
-        for (const frame of packFrames(this.#store, store, batch)) if (!packed.send(store, frame, isControl)) break
+        for (const frame of packFrames(this.#store, store, batch)) if (!transport.send(store, frame, isControl)) break
       }
     } catch (thrown) {
       // Treat the failure as message loss; Raft retransmits.

@@ -129,16 +129,9 @@ export class StoreNode extends SimNode {
     this.statuses = transport.statuses
     return {
       ...transport,
-      send(to, messages) {
+      send(...sent) {
         cluster.frames++
-        transport.send(to, messages)
-      },
-      packed: {
-        ...transport.packed,
-        send(to, frame) {
-          cluster.frames++
-          return transport.packed.send(to, frame)
-        },
+        return transport.send(...sent)
       },
       pullSnapshot: (from, request) => this.#intercept(from, transport.pullSnapshot(from, request)),
     }

@@ -4,15 +4,7 @@
  */
 import { KvError, rangeIdFromBytes, type StoreId } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
-import {
-  type Incoming,
-  LinkStatus,
-  type PackedTransport,
-  PeerStatuses,
-  type StoreTransport,
-  toProtobuf,
-  unpackFrame,
-} from '@base-kv/store'
+import { type Incoming, LinkStatus, PeerStatuses, type StoreTransport, toProtobuf, unpackFrame } from '@base-kv/store'
 import type { Prng } from '../prng.ts'
 import { checkOffer, type DelegatedCopy, watchDelegatedCopy } from './delegated-copy.ts'
 import type { Process } from './machine.ts'
@@ -26,15 +18,16 @@ export function transportOf(
   process: Process,
   world: World,
   accepts?: (to: Process, message: v1.RaftMessage) => boolean,
-): StoreTransport & { readonly packed: PackedTransport } {
+): StoreTransport {
   const { machine } = process
   const statuses = new PeerStatuses()
   // On the longer links of a plan, leaders therefore keep several entries in flight.
   const link = Object.assign(new LinkStatus(), { roundTripMs: 2 * world.plan.latencyMs })
-  const transmit = (to: StoreId, frame: Uint8Array, decode: () => readonly Incoming[]): boolean => {
+  const transmit = (to: StoreId, frame: Buffer): boolean => {
     if (!process.effect()) return false
     statuses.of(to).link = link
     const target = machineOf(to)
+    const decode = (): readonly Incoming[] => unpackFrame(frame).messages
     const messages = decode()
     for (const message of messages) if (process.storage) checkOffer(process.storage, message)
     world.trace.add('send', machine.number, target, ...messages.map(({ type }) => type))
@@ -48,15 +41,7 @@ export function transportOf(
     return true
   }
   return {
-    send(to, messages) {
-      const frame = v1.RaftFrame.encode({ messages: [...messages] }).finish()
-      transmit(to, frame, () => v1.RaftFrame.decode(frame).messages as v1.RaftMessage[])
-    },
-    packed: {
-      // Every third machine is sent protobuf messages, like an earlier release, so that each run uses both encodings.
-      reaches: (store) => machineOf(store) % 3 !== 2,
-      send: (to, frame) => transmit(to, frame, () => unpackFrame(frame).messages),
-    },
+    send: transmit,
     statuses,
     slowLinks: () => [],
     probeLinks: async () => {},
