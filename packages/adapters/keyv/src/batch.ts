@@ -10,9 +10,16 @@ const CONCURRENT_CHARACTERS_MAX = limits.pendingBytesMax / 8
 export class Batch {
   /** A subclass's override can still make calls after the end, and those are single calls. */
   isEnded = false
-  readonly #room = new Semaphore({ limit: CONCURRENT_KEYS_MAX })
+  #limit = 0
+  readonly #room = new Semaphore({ limit: () => this.#limit })
   /** Once a request has failed, the others fail with it, or each 256 would wait for a timeout of their own. */
   #failure: Promise<never> | undefined
+
+  /** Call it once all keys have their places. That can take longer than the timeout of a request that was made before. */
+  open(): void {
+    this.#limit = CONCURRENT_KEYS_MAX
+    this.#room.grant()
+  }
 
   /**
    * Makes the request when there is room.

@@ -170,7 +170,9 @@ export class KeyvBaseKv {
   async #forEach<Item, Result>(items: readonly Item[], call: (item: Item) => Promise<Result>): Promise<Result[]> {
     const batch = new Batch()
     const calls = this.#batches.run(batch, () => items.map(async (item) => call(item)))
-    const results = await Promise.allSettled(calls)
+    const settled = Promise.allSettled(calls)
+    batch.open()
+    const results = await settled
     batch.isEnded = true
     for (const result of results) if (result.status === 'rejected' && !isRefusal(result.reason)) throw result.reason
     return Promise.all(calls)

@@ -220,6 +220,18 @@ test('a call does not wait for the other keys of a large call', async () => {
   await rounds('apply')
 })
 
+test('a large call starts no timeout until all of its keys have their places', async () => {
+  let earlyRequests = 0
+  const { store, requests, rounds } = start(
+    class extends KeyvBaseKv {
+      override get = (key: string) => ((earlyRequests = requests.length), super.get(key))
+    },
+  )
+  void store.getMany(manyKeys.slice(0, 1_000))
+  expect([earlyRequests, requests.length]).toEqual([0, 256])
+  await rounds('apply')
+})
+
 test('a large call is bounded although an override waits before it calls super', async () => {
   const { store, requests, rounds } = start(
     class extends KeyvBaseKv {
