@@ -69,6 +69,7 @@ const FOREIGN_OPTIONS: readonly (readonly [RegExp, string])[] = [
   [/^(?:get|scan) stale$/, 'use --consistency stale'],
   [/^get print-value-only$/, 'leave it out, because get prints only the value'],
   [/^del recurse$/, 'use `base-kv del --prefix KEY/`; without the slash, it also deletes keys such as KEY2'],
+  [/^range recover store$/, 'use --node'],
   [/^del from-key$/, 'use `base-kv del --start KEY`'],
   [/^put (?:cas|modify-index)$/, 'use `base-kv cas` to compare the value, or `base-kv txn` to compare the revision'],
   [/^put base64$/, 'write the value as base64:DATA'],

@@ -137,6 +137,7 @@ describe('encodings', () => {
     [utf16('\ufeff'), /not valid UTF-8.*--encoding utf-16/],
     [Buffer.from('a=1', 'utf16le'), /zero bytes.*--encoding utf-16/],
     [utf16('\ufeff'), /zero bytes.*--encoding utf-16/, { encoding: 'windows-1252' }],
+    ['\ufeffa=1', /is in UTF-8/, { encoding: 'windows-1252' }],
     ['a=1', /unknown encoding/, { encoding: 'ansi' }],
     ['PK\x03\x04\x14\x00', /workbook/],
   ])

@@ -24,7 +24,14 @@ export async function* decodeText(input: AsyncIterable<Buffer>, encoding = 'utf-
     if (text.includes('\0')) throw refusal('contains zero bytes, as UTF-16 and binary files do')
     return text
   }
-  for await (const bytes of input) yield decode(bytes)
+  let head = ''
+  for await (const bytes of input) {
+    if (head.length < 6) head += bytes.toString('hex', 0, 3)
+    // Any bytes are valid in most other encodings, so the decoder would not notice.
+    if (head.startsWith('efbbbf') && decoder.encoding !== 'utf-8')
+      throw new KvError('BadRequest', `the input is in UTF-8, not ${encoding}`, { hint: 'remove --encoding' })
+    yield decode(bytes)
+  }
   yield decode()
 }
 
