@@ -167,7 +167,8 @@ describe('ranges', () => {
       const { json } = await ask<{ range: { clusterConfig: object }; leader: { port: number } }>(
         '/store/routes?store_name=kv.store&key=a',
       )
-      return /"learners":\["/.test(JSON.stringify(json)) && json
+      // If n3 led, it hands over after it has become a learner.
+      return /"learners":\["/.test(JSON.stringify(json)) && json.leader.port !== cluster.basePort + 3 && json
     })
     const leads = route.leader.port - cluster.basePort
     const next = leads === 1 ? 'n2' : 'n1'

@@ -128,7 +128,7 @@ describe('health', () => {
 })
 
 describe('node checks', () => {
-  const lagging = cluster('abc', { voters: 'abc', on: { c: { lastIndex: 10 } } })
+  const lagging = cluster('abc', { voters: 'abc', on: { c: { applyLagMs: 10_000 } } })
 
   test('a node is ready only with its replicas', () => {
     expect(missingReplicas(cluster('abc', { voters: 'abC' }), 'c', false)).toHaveLength(1)

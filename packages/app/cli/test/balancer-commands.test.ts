@@ -62,7 +62,7 @@ test('manual changes are pinned, and only an unpinned split is merged', async ()
   await ok(c, 'balancer rules set range-merge coldForMs=0')
   await until('why names the pin', async () => {
     await sleep(500)
-    return /range-merge +ok +pin .* (29|30)d /.test(await ok(c, `balancer why --range ${pins[1]!.range} -o table`))
+    return /range-merge +ok +pin .* (29|30) d/.test(await ok(c, `balancer why --range ${pins[1]!.range} -o table`))
   })
   expect(await c.ranges()).toHaveLength(3)
   await ok(c, `balancer unpin --range ${pins[1]!.range}`)

@@ -129,8 +129,9 @@ async function countingStore() {
           reads.getsInTickMax = Math.max(reads.getsInTickMax, reads.getsInTick)
           return view.get(space, key)
         }
+        const getMany: typeof view.getMany = (keys) => keys.map((key) => get('user', key))
         const close = () => view.close()
-        return { record: view.record, get, scan, close, [Symbol.asyncDispose]: close }
+        return { record: view.record, get, getMany, scan, close, [Symbol.asyncDispose]: close }
       }
       return super.query(kind, body, { boundary: state.boundary, get: (key) => state.get(key), readView })
     }

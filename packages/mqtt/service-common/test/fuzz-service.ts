@@ -95,6 +95,7 @@ export class Pairs implements RangeReader, RangeWriter {
     const close = async (): Promise<void> => {}
     const view: Partial<RangeView> = {
       get: (_space, key) => this.get(key),
+      getMany: (keys) => keys.map((key) => this.get(key)),
       scan: (_space, options) => {
         let left = this.#between(options)
         const next = async ({ from, pairs = options.pagePairs }: Step = {}): Promise<readonly Pair[]> => {

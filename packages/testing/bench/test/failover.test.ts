@@ -26,10 +26,10 @@ test('the table compares medians with etcd', () => {
 test('the row of the library has no figure for etcd', () => {
   const outages = { Frozen: { etcd: [1_000], ours: [700] } }
   const results = { outages, serialOutages: outages, libraryOutages: { Frozen: { ours: [800] } } }
-  expect(failoverTable(results as unknown as FailoverResults, false).at(-1)).toEqual([
+  expect(failoverTable(results as unknown as FailoverResults).at(-1)).toEqual([
     'Frozen: one put at a time, with the library',
     '',
-    '800',
+    '800 (800 to 800)',
     '',
   ])
 })
