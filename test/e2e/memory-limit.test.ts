@@ -33,7 +33,7 @@ test("the limit of a parent cgroup bounds a node's clients and a broker's messag
     const [{ readFileSync }, files] = [fs, ${JSON.stringify(files)}]
     fs.readFileSync = (path, options) => files[path] ?? readFileSync(path, options)
     syncBuiltinESMExports()`)
-  const program = `import { processLimits } from './packages/app/config/dist/index.js'
+  const program = `import { processLimits } from './packages/app/process/dist/index.js'
     import { MessageMemory } from './packages/mqtt/mqtt-engine/dist/delivery/message-memory.js'
     const budgets = [new MessageMemory(), new MessageMemory(${512 * MIB})]
     console.log(JSON.stringify([processLimits().memoryBytes, ...budgets.map((budget) => budget.prefetchBytes)]))`

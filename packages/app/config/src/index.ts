@@ -1,13 +1,8 @@
-/** app/config: the settings of nodes and brokers, and the process code that both use. Start with settings.ts. */
+/** app/config: the settings of nodes and brokers. Start with settings.ts. */
 export { checkValue, isPackageExport, isUnspecified } from './check-value.ts'
 export { environmentName, environmentNames } from './environment.ts'
 export { fileFault } from './file-fault.ts'
 export { configError, type Origin, originText } from './origin.ts'
-export { EXPIRY_NEAR_MS, watchCertificate } from './process/certificate-watch.ts'
-export { openLog } from './process/open-log.ts'
-export * from './process/process-limits.ts'
-export * from './process/real-deps.ts'
-export { type FollowedFiles, followFiles, parseOnChange } from './process/watch-files.ts'
 export { allowedText, defaultText, hostedStores, schema } from './schema.ts'
 export { type ServiceSection, serviceSections } from './service-settings.ts'
 export type { GivenBalancer, GivenPlugin, SettingSpec, SettingType } from './setting-spec.ts'

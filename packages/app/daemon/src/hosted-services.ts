@@ -1,7 +1,8 @@
 /** The services that a node can host, and their components. */
 import type { RestorePlanner } from '@base-kv/backup'
 import { type Clock, KvError } from '@base-kv/base'
-import { realTimers, type serviceSections } from '@base-kv/config'
+import { type serviceSections } from '@base-kv/config'
+import { realTimers } from '@base-kv/process'
 import { DistCoprocessor, distService } from '@base-kv/dist-worker'
 import { type Backlogs, type DroppedMessages, InboxCoprocessor, inboxService } from '@base-kv/inbox-store'
 import { KvCoprocessor, type KvRuntime, kvService, planRestore } from '@base-kv/kv-store'

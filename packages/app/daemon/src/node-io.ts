@@ -1,7 +1,7 @@
 /** A node's disk and network dependencies. The simulator runs whole nodes by replacing them. */
 import { mkdir } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { clientLimits, processLimits } from '@base-kv/config'
+import { clientLimits, processLimits } from '@base-kv/process'
 import { startAdminServer } from '@base-kv/http'
 import { type DatagramsOpener, type DurableFile, openDatagrams } from '@base-kv/overlay'
 import { type ChannelOpener, openChannel, startRpcServer } from '@base-kv/rpc'

@@ -4,7 +4,8 @@
  */
 import { join } from 'node:path'
 import type { HostId } from '@base-kv/base'
-import { realTimers, VERSION } from '@base-kv/config'
+import { VERSION } from '@base-kv/config'
+import { realTimers } from '@base-kv/process'
 import type { RpcServer } from '@base-kv/rpc'
 import type { Gateway } from '@base-kv/server'
 import type { Store } from '@base-kv/store'

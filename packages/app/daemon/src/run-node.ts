@@ -1,6 +1,6 @@
 /** Runs one node as the process, and handles signals and exit codes. */
 import { toKvError, errorCodes, type Log, systemRemedy } from '@base-kv/base'
-import { openLog } from '@base-kv/config'
+import { openLog } from '@base-kv/process'
 import { loadLevelDb } from '@base-kv/storage'
 import type { NodeConfig } from './config/index.ts'
 import { armTestKillPoint } from './arm-for-test.ts'

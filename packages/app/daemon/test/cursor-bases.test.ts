@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { hostId, KvError, storeId } from '@base-kv/base'
-import { realTimers } from '@base-kv/config'
+import { realTimers } from '@base-kv/process'
 import type { Gateway } from '@base-kv/server'
 import { ClusterCursorBases, serveCursorBases } from '../src/cursor-bases.ts'
 

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { silentLog } from '@base-kv/base'
-import { realClock, realTimers } from '@base-kv/config'
+import { realClock, realTimers } from '@base-kv/process'
 import { Backlogs } from '@base-kv/inbox-store'
 import { KvRuntime } from '@base-kv/kv-store'
 import type { RangeWriter } from '@base-kv/range'

@@ -2,7 +2,7 @@
 import { performance } from 'node:perf_hooks'
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
 import { silentLog } from '@base-kv/base'
-import { realClock } from '@base-kv/config'
+import { realClock } from '@base-kv/process'
 import { Balancing } from '../src/balancing/balancing.ts'
 import { LandscapeDirectory } from '../src/landscape-directory.ts'
 

@@ -11,7 +11,7 @@ import {
   realClock,
   realTimers,
   watchCertificate,
-} from '@base-kv/config'
+} from '@base-kv/process'
 import {
   chainOf,
   type ClientTlsOptions,

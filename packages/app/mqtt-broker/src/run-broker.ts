@@ -1,6 +1,6 @@
 /** A broker as the process: signals and exit codes. */
 import { errorCodes, toKvError } from '@base-kv/base'
-import { openLog } from '@base-kv/config'
+import { openLog } from '@base-kv/process'
 import { Broker } from './broker.ts'
 import type { BrokerConfig } from './config.ts'
 import { loadCredentials } from './credentials.ts'

@@ -1,7 +1,7 @@
 /** Simulated brokers with real access rules. Each client logs in with a certificate in the name of its user. */
 import { TokenVerifier } from '@base-kv/access'
 import { silentLog } from '@base-kv/base'
-import { realClock, realTimers } from '@base-kv/config'
+import { realClock, realTimers } from '@base-kv/process'
 import { Access } from '../src/access.ts'
 import type { ServerOptions } from '../src/server/server-types.ts'
 import { parseUsers } from '../src/users-file.ts'

@@ -4,7 +4,7 @@
  */
 import { randomUUID } from 'node:crypto'
 import { hostId, silentLog } from '@base-kv/base'
-import { realClock, realRandom, realTimers } from '@base-kv/config'
+import { realClock, realRandom, realTimers } from '@base-kv/process'
 import { Overlay } from '@base-kv/overlay'
 import { startRpcServer } from '@base-kv/rpc'
 

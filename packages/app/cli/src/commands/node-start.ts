@@ -1,4 +1,4 @@
-import { openLog } from '@base-kv/config'
+import { openLog } from '@base-kv/process'
 import { loadMachineConfig, type NodeConfig, runNode } from '@base-kv/daemon'
 import { loadLevelDb, loadLevelDbForTemporaryData } from '@base-kv/storage'
 import { joinLocalCluster } from '../cluster/local-process.ts'

@@ -1,6 +1,6 @@
 /** Connects the history to gossip, the peer links and the request counters. */
 import type { HostId } from '@base-kv/base'
-import { realClock } from '@base-kv/config'
+import { realClock } from '@base-kv/process'
 import { History, type PlacementSource } from '@base-kv/history'
 import { diskImpairment } from '@base-kv/landscape'
 import type { LandscapeView } from '@base-kv/overlay'

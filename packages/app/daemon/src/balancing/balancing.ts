@@ -3,7 +3,7 @@
  * that execute their commands.
  */
 import { type Clock, limits, type Log, pollUntil, toKvError, WorkThrottle } from '@base-kv/base'
-import { realClock, realLoopCpuMs, realProcessCpuMs, realRandom, realTimers } from '@base-kv/config'
+import { realClock, realLoopCpuMs, realProcessCpuMs, realRandom, realTimers } from '@base-kv/process'
 import { type Command, emptyLandscape, type Landscape } from '@base-kv/landscape'
 import type { Overlay } from '@base-kv/overlay'
 import { NewReplicaFailed } from '@base-kv/range'

@@ -2,7 +2,7 @@
 import { mkdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type KvError, pollUntil } from '@base-kv/base'
-import { realClock, realTimers } from '@base-kv/config'
+import { realClock, realTimers } from '@base-kv/process'
 import type { Eviction, NodeIdentity } from '@base-kv/identity'
 import type { Storage } from '@base-kv/storage'
 import type { Store } from '@base-kv/store'

@@ -1,7 +1,7 @@
 /** The health problems that only the affected node can see. It reports them to the others through gossip. */
 import type { X509Certificate } from 'node:crypto'
 import type { KvError } from '@base-kv/base'
-import { EXPIRY_NEAR_MS } from '@base-kv/config'
+import { EXPIRY_NEAR_MS } from '@base-kv/process'
 import { type HealthProblem, healthProblem } from '@base-kv/health'
 import type { GossipFault } from '@base-kv/overlay'
 import { describeCertificate, expiryMsOf, firstToExpire } from '@base-kv/rpc'

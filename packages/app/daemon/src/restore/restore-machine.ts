@@ -13,7 +13,7 @@ import {
   StoreRestore,
 } from '@base-kv/backup'
 import { KvError, silentLog, systemRemedy } from '@base-kv/base'
-import { realClock, realTimers } from '@base-kv/config'
+import { realClock, realTimers } from '@base-kv/process'
 import { MEMBERS_FILE, restoredMembersFile } from '@base-kv/identity'
 import { SERVING_LEVEL } from '@base-kv/landscape'
 import { initialProposals } from '@base-kv/overlay'

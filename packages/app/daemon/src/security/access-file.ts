@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { checkKeyFiles, parsePolicy, type Policy, policyDigest, yamlWarnings } from '@base-kv/access'
 import { KvError } from '@base-kv/base'
-import { parseOnChange } from '@base-kv/config'
+import { parseOnChange } from '@base-kv/process'
 
 export interface AccessFile {
   readonly policy: Policy

@@ -4,7 +4,7 @@ import { stat } from 'node:fs/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { AccessControl, certificateUser, type Policy, type TokenVerifier } from '@base-kv/access'
 import { type Clock, KvError, type Log, type Timers, toKvError } from '@base-kv/base'
-import { type FollowedFiles, followFiles, watchCertificate } from '@base-kv/config'
+import { type FollowedFiles, followFiles, watchCertificate } from '@base-kv/process'
 import {
   certificateProblem,
   chainOf,

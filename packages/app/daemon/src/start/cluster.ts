@@ -1,6 +1,7 @@
 /** Connects the open stores to routing, gossip and membership. Nothing listens or dials yet. */
 import { join } from 'node:path'
-import { realClock, realRandom, realTimers, VERSION } from '@base-kv/config'
+import { VERSION } from '@base-kv/config'
+import { realClock, realRandom, realTimers } from '@base-kv/process'
 import { Inboxes } from '@base-kv/state-client'
 import { BrokerMonitor, LiveHub } from '@base-kv/pubsub'
 import { type DescribedStore, Overlay, type OverlayOptions } from '@base-kv/overlay'

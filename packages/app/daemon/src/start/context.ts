@@ -1,7 +1,7 @@
 /** What all phases of a start share. */
 import { randomUUID } from 'node:crypto'
 import { type HostId, hostId, type KvError, type Log } from '@base-kv/base'
-import { realClock, realRandom, realTimers } from '@base-kv/config'
+import { realClock, realRandom, realTimers } from '@base-kv/process'
 import type { ChannelOpener, TlsOptions } from '@base-kv/rpc'
 import { AdminView } from '../admin/admin-view.ts'
 import { ReceivedCalls } from '../balancing/received-calls.ts'

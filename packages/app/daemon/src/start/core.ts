@@ -1,6 +1,6 @@
 /** The components that the stores depend on. They are idle until later phases start them. */
 import { join } from 'node:path'
-import { realClock, realLoopBusyMs, realProcessCpuMs, realTimers } from '@base-kv/config'
+import { realClock, realLoopBusyMs, realProcessCpuMs, realTimers } from '@base-kv/process'
 import { type Eviction, MEMBERS_FILE, NodeIdentity } from '@base-kv/identity'
 import { KvRuntime } from '@base-kv/kv-store'
 import { NodePeers } from '@base-kv/server'

@@ -1,5 +1,5 @@
 /** The last phases: the node meets its peers, and then starts its background work. */
-import { realClock, realTimers } from '@base-kv/config'
+import { realClock, realTimers } from '@base-kv/process'
 import { KV_STORE } from '@base-kv/kv-store'
 import type { RpcServer } from '@base-kv/rpc'
 import { Sweeper } from '@base-kv/service-common'

@@ -1,7 +1,8 @@
 /** The node's two servers: the admin API and gRPC. */
 import { BackupService } from '@base-kv/backup'
 import { KvError } from '@base-kv/base'
-import { realClock, realTimers, VERSION } from '@base-kv/config'
+import { VERSION } from '@base-kv/config'
+import { realClock, realTimers } from '@base-kv/process'
 import { type AdminServer, adminService } from '@base-kv/http'
 import { clusterService } from '@base-kv/overlay'
 import { peerService, type RpcServer, type RpcServerOptions, type ServiceTable } from '@base-kv/rpc'

@@ -1,7 +1,7 @@
 /** Opens the data directory: the storage and the store of each service, and the member list. */
 import { join } from 'node:path'
 import { limits } from '@base-kv/base'
-import { realClock, realLoopBusyMs, realLoopCpuMs, realRandom, realTimers } from '@base-kv/config'
+import { realClock, realLoopBusyMs, realLoopCpuMs, realRandom, realTimers } from '@base-kv/process'
 import { Backlogs, type DroppedMessages } from '@base-kv/inbox-store'
 import type { Overlay } from '@base-kv/overlay'
 import { defaultRaftOptions } from '@base-kv/raft'

@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto'
 import { expect, test } from '@jest/globals'
 import type { Log } from '@base-kv/base'
 import { authority } from '../../../foundation/rpc/test/certificates.ts'
-import { watchCertificate } from '../src/process/certificate-watch.ts'
+import { watchCertificate } from '../src/certificate-watch.ts'
 
 const DAY_MS = 24 * 3_600_000
 

@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream'
 import { expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit'
-import { lossy } from '../src/process/log-output.ts'
+import { lossy } from '../src/log-output.ts'
 
 test('while the reader stalls, output is bounded; afterwards the dropped lines are counted', async () => {
   const pipe = new PassThrough()
