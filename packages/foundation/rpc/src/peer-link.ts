@@ -98,25 +98,6 @@ class DiallingLink implements PeerLink {
     await this.#probe?.run()
   }
 
-  /** Splits the messages into bounded frames, because encoding or decoding a large one blocks the event loop. */
-  send(messages: readonly v1.RaftMessage.$Properties[]): boolean {
-    let from = 0
-    let bytes = 0
-    for (const [i, message] of messages.entries()) {
-      bytes += roughBytes(message)
-      if (bytes < limits.raftFrameBytesSoft || i === messages.length - 1) continue
-      if (!this.#sendMessages(messages.slice(from, i + 1))) return false
-      from = i + 1
-      bytes = 0
-    }
-    return this.#sendMessages(from === 0 ? messages : messages.slice(from))
-  }
-
-  #sendMessages(messages: readonly v1.RaftMessage.$Properties[]): boolean {
-    if (this.#hello === undefined) return false
-    return this.sendFrame(v1.RaftFrame.encode({ messages: messages as v1.RaftMessage.$Properties[] }).finish())
-  }
-
   sendFrame(frame: Uint8Array, isControl = false): boolean {
     const stream = (isControl && this.#controlStream) || this.#stream
     if (this.#hello === undefined || stream === undefined) return false
@@ -314,13 +295,4 @@ function decode<T>(read: () => T, address: string): T {
   } catch (cause) {
     throw new KvError('InternalError', `${address} returned a malformed message`, { cause })
   }
-}
-
-/** Estimated size of a message without its entries: IDs, indexes and occasionally a configuration. */
-const MESSAGE_BYTES = 128
-
-function roughBytes({ entries }: v1.RaftMessage.$Properties): number {
-  let bytes = MESSAGE_BYTES
-  if (entries) for (const { data } of entries) bytes += data?.length ?? 0
-  return bytes
 }

@@ -54,10 +54,8 @@ export interface PeerLink {
   readonly isSlow: boolean
   /** Resolves when `isSlow` is up to date. */
   probe(): Promise<void>
-  /** Returns false, and drops the messages, if the link is down or its queue is full. */
-  send(messages: readonly v1.RaftMessage.$Properties[]): boolean
   /**
-   * Like `send`, for an encoded `RaftFrame`.
+   * Sends an encoded `RaftFrame`. Returns false, and drops it, if the link is down or its queue is full.
    * @param isControl whether the frame may overtake the others, on the connection for heartbeats and elections
    * @throws KvError if it exceeds `limits.raftFrameBytesMax`
    */

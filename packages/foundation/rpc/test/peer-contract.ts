@@ -18,6 +18,9 @@ const fastTiming: Partial<PeerTiming> = {
 
 const silenceTiming: Partial<PeerTiming> = { ...fastTiming, silenceMs: 600 }
 
+const send = (link: PeerLink, messages: v1.RaftMessage.$Properties[]): boolean =>
+  link.sendFrame(v1.RaftFrame.encode({ messages }).finish())
+
 export interface PeerWorld {
   /** Serves at the fixed address `b`. Serving again after close is a restart. */
   serve(handlers: PeerHandlers, timing: Partial<PeerTiming>): Promise<{ close(): Promise<void> }>
@@ -83,12 +86,12 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
 
   test('after Hello, messages arrive intact and in order, with their sender', async () => {
     const { link, received, senders, events, serve } = await start()
-    expect(link.send([message(1)])).toBe(false)
+    expect(send(link, [message(1)])).toBe(false)
     await serve()
     await until(() => events.length > 0)
     expect(events).toEqual(['up b for a'])
     expect(link.hello?.hostId).toBe('host-b')
-    for (let i = 0; i < 500; i += 2) expect(link.send([message(i), message(i + 1)])).toBe(true)
+    for (let i = 0; i < 500; i += 2) expect(send(link, [message(i), message(i + 1)])).toBe(true)
     await until(() => received.length === 500)
     expect(received.map(({ index }) => index)).toEqual(Array.from({ length: 500 }, (_, i) => i))
     expect(Buffer.from(received[7]!.entries[0]!.data!)).toEqual(Buffer.alloc(10, 7))
@@ -102,7 +105,7 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
     await until(() => events.length === 1)
     const frame = Buffer.from(v1.RaftFrame.encode({ packed: Buffer.from('records') }).finish())
     expect(link.sendFrame(frame)).toBe(true)
-    link.send([message(1)])
+    send(link, [message(1)])
     await until(() => received.length === 1)
     expect(frames).toEqual([frame])
 
@@ -155,7 +158,7 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
     await server.close()
     await until(() => events.length === 2)
     expect(events[1]).toBe('down')
-    expect(link.send([message(1)])).toBe(false)
+    expect(send(link, [message(1)])).toBe(false)
     await serve()
     await until(() => events.length === 3)
     expect(events[2]).toBe('up b for a')
@@ -180,7 +183,7 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
     expect(events[1]).toBe('down')
     world.heal()
     await advanceUntil(() => events.length === 3)
-    link.send([message(9)])
+    send(link, [message(9)])
     await advanceUntil(() => received.some(({ index }) => index === 9))
   })
 
@@ -196,25 +199,20 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
     await serve()
     await until(() => asked >= 3)
     expect(events).toEqual(['refused wrong cluster'])
-    expect(link.send([message(1)])).toBe(false)
+    expect(send(link, [message(1)])).toBe(false)
     refused = ''
     await until(() => events.length === 2)
     expect(events[1]).toBe('up b')
   })
 
-  test('large batches arrive in bounded frames with a yield after each; an oversized message is an error', async () => {
-    const frames: number[][] = []
-    const { events, link, serve } = await start({
-      onMessages: (_, messages) => void frames.push(messages.map(({ entries }) => entries[0]!.data!.length)),
-    })
+  test('a large frame arrives whole, and an oversized one is an error', async () => {
+    const { events, link, received, serve } = await start()
     await serve()
     await until(() => events.length === 1)
-    const [small, much, big] = [10, 600 * 1024, 4 * 1024 * 1024 - 100]
-    const sizes = [small, much, much, small, small, big, big, small]
-    expect(link.send(sizes.map((bytes, i) => message(i, bytes)))).toBe(true)
-    await until(() => frames.flat().length === sizes.length)
-    expect(frames).toEqual([[small, much, much], [small, small, big], [big], [small]])
-    expect(() => link.send([message(1, 17 * 1024 * 1024)])).toThrow('fit in no frame')
+    expect(send(link, [message(1, 4 * 1024 * 1024)])).toBe(true)
+    await until(() => received.length === 1)
+    expect(received[0]!.entries[0]!.data).toHaveLength(4 * 1024 * 1024)
+    expect(() => send(link, [message(1, 17 * 1024 * 1024)])).toThrow('fit in no frame')
   })
 
   test('the queue for a stalled peer is bounded; further messages are dropped and send returns false', async () => {
@@ -224,7 +222,7 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
     world.cut()
     const frame = [message(1, 1024 * 1024)]
     let sent = 0
-    while (link.send(frame) && sent < 500) sent++
+    while (send(link, frame) && sent < 500) sent++
     expect(sent).toBeGreaterThan(60)
     expect(sent).toBeLessThan(100)
   })
@@ -302,6 +300,6 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
     link.close()
     await server.close()
     expect(events).toEqual(['up b for a'])
-    expect(link.send([message(1)])).toBe(false)
+    expect(send(link, [message(1)])).toBe(false)
   })
 }
