@@ -90,3 +90,12 @@ test('a further node becomes known to all, and can be given a replica', async ()
   await c.client.changeReplicas({ rangeId: (await c.leader()).range.id, voters: ['n2', 'n3', 'n6'] })
   await until('the new node has the data', async () => (await getAt(added, 'early', 'stale')) === 'here')
 })
+
+test('stores announce the placement version without which nodes of 0.8.0 turn their rules off', async () => {
+  const { nodes } = await startNodes(2, { settings: noBalancers })
+  const announced = await until('both stores are known', async () => {
+    const { stores } = v1.LandscapeReply.decode(await ask(nodes[0]!, 'Landscape'))
+    return stores.length === 2 && stores.map(({ descriptor }) => descriptor?.statistics?.['placement.version'])
+  })
+  expect(announced).toEqual([7, 7])
+})

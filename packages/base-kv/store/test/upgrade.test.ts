@@ -58,6 +58,30 @@ test.each([1, 2, 3, 4])(
   },
 )
 
+/** A step is a disk write or a message. The last case checks that the range is raised within this many. */
+const STEPS = 24
+
+test.each(Array.from({ length: STEPS }, (_, at) => at + 1))(
+  'a cluster with one node missing is raised although another is killed at its step %i',
+  async (step) => {
+    const c = await startStores(3, { level: 1 })
+    const [a, b, missing] = c.nodes as [StoreNode, StoreNode, StoreNode]
+    missing.crash()
+    await put(c, 'key', 'old')
+    await restartToServe(c, [b])
+    a.start().catch(() => {})
+    a.machine.effectsUntilCrash = step
+    await a.ended()
+    if (step === STEPS) expect(b.range.level).toBe(SERVING_LEVEL)
+
+    await Promise.all([a.start(), missing.start()])
+    await areRaised(c.nodes)
+    await converged(c)
+    expect(new Set(c.nodes.map(({ range }) => range.floor)).size).toBe(1)
+    expect(await Promise.all(c.nodes.map((node) => getAt(node, 'key', 'stale')))).toEqual(['old', 'old', 'old'])
+  },
+)
+
 test('a range below the serving level refuses commands, reads and membership changes', async () => {
   const c = await startStores(1, { level: 4 })
   const [leader, other] = [c.nodes[0]!, await c.add().start()]
