@@ -82,10 +82,7 @@ export interface ReplicaDescriptor {
   readonly lags?: readonly MemberLag[]
   /** How long committed entries have waited to be applied here; 0 below two seconds. */
   readonly applyLagMs?: number
-  /**
-   * Whether the replica leads and commits none of its work, or has lost its leader other than by a planned change.
-   *
-   */
+  /** Whether the replica leads and commits none of its work, or has lost its leader other than by a planned change. */
   readonly stalled?: boolean
   /** Only on the leader. Absent after a transfer, if the replica had known no leader since it was opened. */
   readonly failover?: Failover
@@ -165,7 +162,7 @@ export interface StoreStatistics {
   readonly 'calls.load'?: number
   /** The messages per second with which this store confirms its leadership for reads. Absent if there are none. */
   readonly 'reads.checks'?: number
-  /** Which placement rules the node's balancers know; absent means 1. */
+  /** One of the capabilities that only nodes of 0.8.0 read. */
   readonly 'placement.version'?: number
 }
 

@@ -61,7 +61,7 @@ function handOut(
     if (messageId === null) return { result: LIMIT_REACHED }
     if (!dup && !usesCursor) {
       // A message expires only until its delivery begins [MQTT-3.3.2-5], [MQTT-4.3.3-7].
-      if ((state.level ?? 1) >= replayLevels.noExpiryInDelivery) message.expiresMs = 0
+      if (state.level >= replayLevels.noExpiryInDelivery) message.expiresMs = 0
       queue.assignId(message, messageId)
       queue.replace(message)
     }

@@ -34,7 +34,7 @@ export interface State {
   get(key: string): Uint8Array | undefined
 }
 
-export const hasBacklogs = ({ level = 1 }: Pick<RangeWriter, 'level'>): boolean => level >= replayLevels.backlogs
+export const hasBacklogs = ({ level }: Pick<RangeWriter, 'level'>): boolean => level >= replayLevels.backlogs
 
 /** The size of the QoS 1 and 2 messages beyond `queueMax`, estimated from the average. It is part of the log format. */
 export const excessBytesOf = ({ queuedBytes, queueMax, qos12: { count } }: Session): number =>

@@ -1,7 +1,7 @@
 /** A replica between two resets: its replicated state, the queries that wait at it, and what its leader admits. */
 import { type Clock, KvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
-import { replayLevels, type RangeReader, type RangeWriter, type ServiceRecords } from '@base-kv/range'
+import { type RangeReader, type RangeWriter, type ServiceRecords } from '@base-kv/range'
 import { Blocked } from '@base-kv/server'
 import type { PairMeta } from '@base-kv/storage'
 import { BlockedReads } from './blocked-reads.ts'
@@ -81,8 +81,8 @@ export class KvReplica {
     this.polls = new ReplicaPolls(this, deps)
     this.state = new KvState(records, {
       span: this.span,
-      floor: () => reader.floor ?? 0,
-      level: () => reader.level ?? replayLevels.serviceRecords,
+      floor: () => reader.floor,
+      level: () => reader.level,
       lifetimeChanged: (key, revision, lifetime, valueBytes) =>
         deps.lifetimeChanged(this, key, revision, lifetime, valueBytes),
       recorded: (event) => this.polls.recorded(event),

@@ -56,10 +56,10 @@ export interface ServiceRecords {
 
 export interface RangeReader {
   readonly boundary: Boundary
-  /** Feature level of the range; absent means 1. */
-  readonly level?: number
-  /** New revisions must be above this number; absent means 0. */
-  readonly floor?: number
+  /** Feature level of the range. */
+  readonly level: number
+  /** New revisions must be above this number. */
+  readonly floor: number
   get(key: Key): Uint8Array | undefined
   /** Like `get`, with the pair's metadata. Present from level 2 on. */
   getStored?(key: Key): StoredValue | undefined

@@ -322,7 +322,7 @@ export const dataMutants: readonly Mutant[] = [
     bug: 'a recovered range issues lost revisions again',
     among: 'data-scenarios',
     scenario: 'a recovery invalidates cursors and does not reuse revisions',
-    edits: [{ package: 'kv-store', file: 'kv-replica.ts', find: 'reader.floor ?? 0', replace: '0' }],
+    edits: [{ package: 'kv-store', file: 'kv-replica.ts', find: '() => reader.floor', replace: '() => 0' }],
     seed: 12,
   },
   {
