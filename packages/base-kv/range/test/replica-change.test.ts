@@ -25,6 +25,7 @@ class Leader implements ReplicaChangeHost {
   turnMs = 60_000
   index = 5
   silentMs = 1
+  dataBytes = 0
 
   status(): RaftStatus {
     const member = (store: StoreId): Member => ({ store, replica: replicaId(1) })
@@ -75,6 +76,7 @@ class Leader implements ReplicaChangeHost {
 
   sendProgress = () => ({ begun: 0, atMs: 0 })
   cancellation = () => null
+  lags = (_store: StoreId) => false
 
   async nextTurn(): Promise<void> {
     this.ms += this.turnMs
