@@ -10,7 +10,7 @@ type Files = Map<string, string>
 const NAME = 'base-kv-client'
 /** Installed instead of bundled, because the declarations import it. */
 const DEPENDENCY = 'protobufjs'
-const TYPES_ENTRY = 'base-kv/client/dist/public'
+const TYPES_ENTRY = 'base-kv/client/dist/index'
 const KEYV_TYPES_ENTRY = 'adapters/keyv/dist/index'
 /** The path in the package of each page of the repository. */
 const PAGES = new Map([

@@ -69,7 +69,7 @@ test('a killed or paused broker is a warning until it returns or is forgotten, a
   await until('the clients are counted', async () => (await listed('b1'))?.clients === 2)
   await until('status shows them', async () => {
     const table = await cli('status', '-o', 'table')
-    expect(table).toMatch(new RegExp(`^b1 +mqtt +up +2 +[\\d.]+s ago +\\d\\S+ +tcp://${killed.tcp}$`, 'm'))
+    expect(table).toMatch(new RegExp(`^b1 +mqtt +up +2 +[\\d.]+ m?s ago +\\d\\S+ +tcp://${killed.tcp}$`, 'm'))
     expect(table).toMatch(/^TENANT +SESSIONS +RETAINED TOPICS\nmqtt +1 +2$/m)
     return true
   })
