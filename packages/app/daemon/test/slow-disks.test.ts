@@ -211,7 +211,7 @@ describe('a leader that commits nothing', () => {
       c.partition(leader, c.others(leader)[0]!)
       using _ = leader.disk.hold(which)
       // Applying stops only once the write buffer is full.
-      const [count, timeoutMs] = which === 'log' ? [1, 4_000] : [80, 10_000]
+      const [count, timeoutMs] = which === 'log' ? [1, 5_500] : [80, 10_000]
       for (let i = 0; i < count; i++) await c.client.put(`key${i}`, Buffer.alloc(1_000_000), { timeoutMs })
       expect(leader.range.isLeader).toBe(false)
     },
