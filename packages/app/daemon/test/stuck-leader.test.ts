@@ -1,5 +1,6 @@
 /** A leader that commits nothing gives way only where that can help, and the health report follows the writes. */
 import { expect } from '@jest/globals'
+import { KvError } from '@base-kv/base'
 import type { ClusterHealth } from '@base-kv/health'
 import { defaultCompactionOptions } from '@base-kv/range'
 import {
@@ -104,11 +105,20 @@ test.each(['is low on space', 'has a hung flush'])(
 test('a leader gives way if the snapshot that the quorum needs does not arrive from it', async () => {
   using scene = await startWithLateVoters(3, 1)
   const { c, leader, late } = scene
+  let isSending = false
   leader.store.sendSnapshot = async function* () {
+    isSending = true
     yield await new Promise<never>(() => {})
   }
+  // The leader may ask n2 to send the snapshot instead.
+  const { store } = c.named('n2')
+  const send = store.sendSnapshot.bind(store)
+  store.sendSnapshot = (...request) => {
+    if (leader.range.isLeader) throw new KvError('TryLater', 'the snapshot must come from the leader')
+    return send(...request)
+  }
   await late[0]!.start()
-  await sleep(1_000)
+  await until('the leader sends the snapshot', () => isSending)
   c.partition(leader, c.named('n2'))
   await c.client.put('key', 'value', { timeoutMs: 40_000 })
   expect(leader.range.isLeader).toBe(false)
