@@ -134,9 +134,10 @@ describe('encodings', () => {
   refuses({ from: 'env' }, [
     [ANSI, /not valid UTF-8.*--encoding windows-1252/],
     [Buffer.from('a=€').subarray(0, -1), /not valid UTF-8/],
-    [utf16('\ufeff'), /not valid UTF-8.*--encoding utf-16/],
+    [utf16('\ufeff'), /--encoding utf-16/],
+    [utf16('\ufeff').swap16(), /in UTF-16BE, not utf-16; use --encoding utf-16be/, { encoding: 'utf-16' }],
     [Buffer.from('a=1', 'utf16le'), /zero bytes.*--encoding utf-16/],
-    [utf16('\ufeff'), /zero bytes.*--encoding utf-16/, { encoding: 'windows-1252' }],
+    [utf16('\ufeff'), /in UTF-16LE, not windows-1252/, { encoding: 'windows-1252' }],
     ['\ufeffa=1', /is in UTF-8/, { encoding: 'windows-1252' }],
     ['a=1', /unknown encoding/, { encoding: 'ansi' }],
     ['PK\x03\x04\x14\x00', /workbook/],

@@ -5,6 +5,8 @@ const HINT =
   'name its encoding, such as --encoding windows-1252, --encoding utf-16 or --encoding utf-16be; ' +
   'save a workbook as "CSV UTF-8", and decompress an archive'
 
+const BYTE_ORDER_MARKS = Object.entries({ 'utf-8': 'efbbbf', 'utf-16le': 'fffe', 'utf-16be': 'feff' })
+
 /**
  * Decodes UTF-8 or the named encoding, and removes its byte order mark. An encoding is never guessed, because the same bytes
  * are valid in most of them.
@@ -28,8 +30,12 @@ export async function* decodeText(input: AsyncIterable<Buffer>, encoding = 'utf-
   for await (const bytes of input) {
     if (head.length < 6) head += bytes.toString('hex', 0, 3)
     // Any bytes are valid in most other encodings, so the decoder would not notice.
-    if (head.startsWith('efbbbf') && decoder.encoding !== 'utf-8')
-      throw new KvError('BadRequest', `the input is in UTF-8, not ${encoding}`, { hint: 'remove --encoding' })
+    const [marked = decoder.encoding] = BYTE_ORDER_MARKS.find(([, mark]) => head.startsWith(mark)) ?? []
+    if (marked !== decoder.encoding) {
+      throw new KvError('BadRequest', `the input is in ${marked.toUpperCase()}, not ${encoding}`, {
+        hint: `use --encoding ${marked}`,
+      })
+    }
     yield decode(bytes)
   }
   yield decode()
