@@ -16,7 +16,7 @@ export const livenessMutants: readonly Mutant[] = [
     bug: 'the same, in the ranges of a store',
     among: 'stores-liveness',
     edits: [{ file: 'replication.ts', find: MAY_HEAR, replace: 'addedAt(peer.member.replica) <= core.commit' }],
-    seed: 55,
+    seed: 56,
   },
   {
     id: 'learner-contacted-early',

@@ -14,7 +14,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'this.wire.sequence = (this.wire.sequence ?? 0) + 2 ** 40',
       },
     ],
-    seed: 32,
+    seed: 39,
   },
   {
     id: 'degraded-voters-count',
@@ -49,7 +49,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: "if (thrown.code !== 'StorageFailed') throwUncaught(thrown)",
       },
     ],
-    seed: 32,
+    seed: 146,
   },
   {
     id: 'recovery-revives-mergee',
@@ -64,7 +64,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: '&& boundary.start && isInside(own.boundary, boundary.start)',
       },
     ],
-    seed: 88,
+    seed: 186,
   },
   {
     id: 'recovery-refuses-left-half',
@@ -72,7 +72,7 @@ export const nodesMutants: readonly Mutant[] = [
     among: 'nodes',
     episode: 'lostMajority',
     edits: [{ package: 'server', file: 'replica-calls.ts', find: '!listed.has(one.id) &&', replace: '' }],
-    seed: 181,
+    seed: 186,
   },
   {
     id: 'recovery-ignores-other-stores',
@@ -82,7 +82,7 @@ export const nodesMutants: readonly Mutant[] = [
     edits: [
       { package: 'store', file: 'change/recover-replica.ts', find: '[...local, ...elsewhere]', replace: 'local' },
     ],
-    seed: 98,
+    seed: 149,
   },
   {
     id: 'silent-nodes-are-down',
@@ -128,7 +128,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'return false',
       },
     ],
-    seed: 128,
+    seed: 163,
   },
   {
     id: 'learner-paces',
@@ -221,7 +221,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'const moved = null',
       },
     ],
-    seed: 198,
+    seed: 231,
   },
   {
     id: 'dead-leader-awaits-timeout',

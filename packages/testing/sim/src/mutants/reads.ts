@@ -140,7 +140,7 @@ export const readsMutants: readonly Mutant[] = [
     bug: 'a leadership check serves reads before the new leader has committed an entry of its term',
     among: 'stores',
     edits: [{ file: 'reads.ts', find: 'isQuorum && termCommitted(core, leading)', replace: 'isQuorum' }],
-    seed: 152,
+    seed: 154,
   },
   {
     id: 'follower-read-unapplied',

@@ -42,7 +42,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: 'prepareAbsorb([],',
       },
     ],
-    seed: 123,
+    seed: 124,
   },
   {
     id: 'frozen-takes-writes',
@@ -63,7 +63,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 33,
+    seed: 43,
   },
   {
     id: 'late-freeze',
@@ -91,7 +91,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: 'return true',
       },
     ],
-    seed: 90,
+    seed: 122,
   },
   {
     id: 'late-split-overwrites',
@@ -106,7 +106,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 1363,
+    seed: 1375,
   },
   {
     id: 'half-without-log',
@@ -121,7 +121,7 @@ export const splitMergeMutants: readonly Mutant[] = [
     release()`,
       },
     ],
-    seed: 97,
+    seed: 139,
   },
   {
     id: 'halves-keep-version',
@@ -149,7 +149,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: '{ ...state, merge: null }',
       },
     ],
-    seed: 556,
+    seed: 645,
   },
   {
     id: 'missed-split-drops-keys',
@@ -163,7 +163,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: 'return true',
       },
     ],
-    seed: 54,
+    seed: 61,
   },
   {
     id: 'half-acknowledges-unflushed',

@@ -35,7 +35,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'if (!buffer.isBlank && !this.#loaded?.find(slot, key)) {',
       },
     ],
-    seed: 111,
+    seed: 131,
   },
   {
     id: 'applied-without-data',
@@ -150,7 +150,7 @@ export const stateMutants: readonly Mutant[] = [
 `,
       },
     ],
-    seed: 274,
+    seed: 426,
   },
   {
     id: 'endless-round',
@@ -165,6 +165,6 @@ export const stateMutants: readonly Mutant[] = [
       if (waiting > ready) {`,
       },
     ],
-    seed: 717,
+    seed: 781,
   },
 ]

@@ -45,7 +45,7 @@ export const waitMutants: readonly Mutant[] = [
     edits: [
       { package: 'kv-store', file: 'txn/wait-queue.ts', find: 'if (byAge(waiter, age) >= 0) break', replace: 'break' },
     ],
-    seed: 83,
+    seed: 84,
   },
   {
     id: 'prepare-passes-scans',

@@ -121,7 +121,7 @@ export const watchMutants: readonly Mutant[] = [
     among: 'data-scenarios',
     scenario: 'slow and stalled watches delay writers briefly, and fail alone',
     edits: [{ package: 'kv-store', file: 'watch/page-writer.ts', find: 'this.keepsUp = false', replace: '' }],
-    seed: 46,
+    seed: 54,
   },
   {
     id: 'refresh-stops-at-dead-range',
