@@ -43,7 +43,7 @@ async function depose(
 }
 
 async function reconnect({ store }: ClusterNode): Promise<void> {
-  Reflect.deleteProperty(store, 'receive')
+  Reflect.deleteProperty(store, 'handleFrame')
   await sleep(2_000)
 }
 
