@@ -212,10 +212,6 @@ export class NodePeers implements StoreTransport, OperationForwarder {
         if (!refused) this.#applyFences(request.stores ?? [])
         return { ...this.#hello(), refused, callerIsCopy: admission?.kind === 'copy' }
       },
-      onMessages: (from, messages) => {
-        this.#checkAdmitted(from)
-        for (const store of this.#stores.values()) store.receive(messages)
-      },
       onPacked: (from, frame) => {
         this.#checkAdmitted(from)
         const { to, messages } = unpackFrame(frame)

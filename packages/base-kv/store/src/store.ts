@@ -304,11 +304,6 @@ export class Store {
   // ---- peers --------------------------------------------------------------------------------------------------------
 
   /** Handles the messages of one frame that are addressed to this store, then runs the resulting Ready cycles. */
-  receive(messages: readonly v1.RaftMessage[]): void {
-    this.handleFrame(messages)
-  }
-
-  /** Like `receive`, but also takes the decoded messages of a packed frame. */
   handleFrame(messages: readonly Incoming[]): void {
     if (!this.#context.closed) this.#context.scheduler.guard(() => this.#receive(messages))
   }

@@ -84,7 +84,7 @@ describe('an unexpected exception stops the process, although the caller catches
         const { step } = leader.range.driver
         leader.range.driver.step = throwing(thrown)
         try {
-          leader.store.receive([message(leader, follower)])
+          leader.store.handleFrame([message(leader, follower)])
         } finally {
           leader.range.driver.step = step
         }

@@ -22,7 +22,7 @@ function decoded<T>(decode: () => T): T {
   }
 }
 
-test('frames of messages between replicas', async () => {
+test('protobuf records of messages between replicas', async () => {
   const corpus = new Map<string, Uint8Array>()
   // The fuzzer measures real time, so only the corpus comes from a simulation.
   await new Simulation(1).run(async () => {
@@ -30,7 +30,7 @@ test('frames of messages between replicas', async () => {
     c.filter = ({ message }) => {
       // A few of each kind.
       const kind = `${message.type}/${(message.entries ?? []).length % 4}/${corpus.size % 3}`
-      if (!corpus.has(kind)) corpus.set(kind, v1.RaftFrame.encode({ messages: [message] }).finish())
+      if (!corpus.has(kind)) corpus.set(kind, v1.RaftMessage.encode(message).finish())
       return true
     }
     await fill(c, 40, 'a')
@@ -42,11 +42,8 @@ test('frames of messages between replicas', async () => {
   expect(corpus.size).toBeGreaterThan(10)
   const handlers = new Proxy({}, { get: () => () => {} }) as never
   const take = (bytes: Uint8Array): true | null => {
-    const { messages } = decoded(() => v1.RaftFrame.decode(bytes))
-    const known = (messages as v1.RaftMessage[]).filter(
-      (message) => fromWire(message) ?? dispatchPeerMessage(message, handlers),
-    )
-    return known.length > 0 ? true : null
+    const message = decoded(() => v1.RaftMessage.decode(bytes))
+    return (fromWire(message) ?? dispatchPeerMessage(message, handlers)) ? true : null
   }
   const { inputs, refused } = await fuzz({ name: 'frames between replicas', corpus: [...corpus.values()], take })
   expect(refused).toBeGreaterThan(inputs / 10)

@@ -202,7 +202,7 @@ describe('members', () => {
         { snapshot: { index: -5, term: 1, config: new Uint8Array(3) } },
         { entries: [{ term: 1, type: 9, data: new Uint8Array(0) }] },
       ] as Partial<v1.RaftMessage>[]) {
-        a.store.receive([Object.assign(new v1.RaftMessage(message), bad)])
+        a.store.handleFrame([Object.assign(new v1.RaftMessage(message), bad)])
       }
     }
     await fill(c, 20, 'b')

@@ -1246,9 +1246,6 @@ export namespace basekv {
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** RaftFrame messages. */
-            messages: basekv.v1.RaftMessage.$Properties[];
-
             /** RaftFrame isLinkSlow. */
             isLinkSlow: boolean;
 
@@ -1284,9 +1281,6 @@ export namespace basekv {
 
             /** Properties of a RaftFrame. */
             interface $Properties {
-
-                /** RaftFrame messages */
-                messages?: (basekv.v1.RaftMessage.$Properties[]|null);
 
                 /** RaftFrame isLinkSlow */
                 isLinkSlow?: (boolean|null);

@@ -1996,14 +1996,12 @@ export const basekv = $root.basekv = (() => {
         v1.RaftFrame = (function() {
 
             const RaftFrame = function (properties) {
-                this.messages = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
             };
 
-            RaftFrame.prototype.messages = $util.emptyArray;
             RaftFrame.prototype.isLinkSlow = false;
             RaftFrame.prototype.packed = $util.newBuffer([]);
             RaftFrame.prototype.readsPacked = false;
@@ -2016,9 +2014,6 @@ export const basekv = $root.basekv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.messages != null && message.messages.length)
-                    for (let i = 0; i < message.messages.length; ++i)
-                        $root.basekv.v1.RaftMessage.encode(message.messages[i], writer.uint32(10).fork(), _depth + 1).ldelim();
                 if (message.isLinkSlow != null && $Object.hasOwnProperty.call(message, "isLinkSlow") && message.isLinkSlow !== false)
                     writer.uint32(16).bool(message.isLinkSlow);
                 if (message.packed != null && $Object.hasOwnProperty.call(message, "packed") && message.packed.length)
@@ -2060,14 +2055,6 @@ export const basekv = $root.basekv = (() => {
                     }
                     let wireType = tag & 7;
                     switch (tag >>>= 3) {
-                    case 1: {
-                            if (wireType !== 2)
-                                break;
-                            if (!(message.messages && message.messages.length))
-                                message.messages = [];
-                            message.messages.push($root.basekv.v1.RaftMessage.decode(reader, reader.size(), $undefined, _depth + 1));
-                            continue;
-                        }
                     case 2: {
                             if (wireType !== 0)
                                 break;

@@ -142,10 +142,7 @@ function takeControlStream({ handlers, callers }: StreamDeps, call: CallContext,
 function deliver(handlers: PeerHandlers, from: v1.HelloRequest, frame: Buffer): void {
   if (frame.length === 0) return
   if (frame[0] === PACKED_FRAME_TAG) return handlers.onPacked(from, frame)
-  const { messages, isLinkSlow } = read(() => v1.RaftFrame.decode(frame), 'RaftFrame')
-  if (isLinkSlow) return handlers.onSlowLink(from)
-  // The decoder fills in every field, although the generated types declare them optional.
-  handlers.onMessages(from, messages as v1.RaftMessage[])
+  if (read(() => v1.RaftFrame.decode(frame), 'RaftFrame').isLinkSlow) handlers.onSlowLink(from)
 }
 
 function read<T>(decode: () => T, what: string): T {

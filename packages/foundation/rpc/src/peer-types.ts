@@ -72,9 +72,7 @@ export interface PeerLink {
 export interface PeerHandlers {
   /** Called for Hello, and again when a Raft stream opens. A non-empty `refused` rejects the caller. */
   hello(request: v1.HelloRequest): v1.HelloReply.$Properties
-  /** `from` is this stream's handshake. Byte fields are views of the received frame; copy them to retain them. */
-  onMessages(from: v1.HelloRequest, messages: readonly v1.RaftMessage[]): void
-  /** Takes a whole encoded `RaftFrame` that holds `packed`. Throwing ends the stream. */
+  /** Takes a whole encoded `RaftFrame` that holds `packed`. `from` is this stream's handshake. Throwing ends the stream. */
   onPacked(from: v1.HelloRequest, frame: Buffer): void
   /**
    * Called when a Raft stream opens. The function that it returns is called after the stream's last message, if the caller closes

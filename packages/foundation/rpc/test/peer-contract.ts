@@ -18,9 +18,6 @@ const fastTiming: Partial<PeerTiming> = {
 
 const silenceTiming: Partial<PeerTiming> = { ...fastTiming, silenceMs: 600 }
 
-const send = (link: PeerLink, messages: v1.RaftMessage.$Properties[]): boolean =>
-  link.sendFrame(v1.RaftFrame.encode({ messages }).finish())
-
 export interface PeerWorld {
   /** Serves at the fixed address `b`. Serving again after close is a restart. */
   serve(handlers: PeerHandlers, timing: Partial<PeerTiming>): Promise<{ close(): Promise<void> }>
@@ -33,13 +30,8 @@ export interface PeerWorld {
 }
 
 const range = Buffer.alloc(16, 7)
-const message = (index: number, bytes = 10): v1.RaftMessage.$Properties => ({
-  range,
-  type: 3,
-  term: 5,
-  index,
-  entries: [{ term: 5, type: 1, data: Buffer.alloc(bytes, index) }],
-})
+const frameOf = (content: string, bytes = content.length): Buffer =>
+  Buffer.from(v1.RaftFrame.encode({ packed: Buffer.alloc(bytes, content) }).finish())
 
 export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
   const cleanups: (() => Promise<void> | void)[] = []
@@ -50,16 +42,15 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
   async function start(change: Partial<PeerHandlers> = {}, timing = fastTiming) {
     const world = await makeWorld()
     cleanups.push(() => world.close())
-    const received: v1.RaftMessage[] = []
+    const received: Buffer[] = []
     const senders: string[] = []
     const events: string[] = []
     const handlers: PeerHandlers = {
       hello: (request) => ({ hostId: 'host-b', node: `b for ${request.node}` }),
-      onMessages(from, messages) {
+      onPacked(from, frame) {
         senders.push(from.hostId)
-        received.push(...messages)
+        received.push(frame)
       },
-      onPacked() {},
       onStream: () => () => {},
       onSlowLink() {},
       async *snapshot() {},
@@ -84,34 +75,18 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
     return { world, link, received, senders, events, serve, handlers }
   }
 
-  test('after Hello, messages arrive intact and in order, with their sender', async () => {
+  test('after Hello, frames arrive intact and in order, with their sender', async () => {
     const { link, received, senders, events, serve } = await start()
-    expect(send(link, [message(1)])).toBe(false)
+    expect(link.sendFrame(frameOf('x'))).toBe(false)
     await serve()
     await until(() => events.length > 0)
     expect(events).toEqual(['up b for a'])
     expect(link.hello?.hostId).toBe('host-b')
-    for (let i = 0; i < 500; i += 2) expect(send(link, [message(i), message(i + 1)])).toBe(true)
+    const frames = Array.from({ length: 500 }, (_, i) => frameOf(`frame ${i}`))
+    for (const frame of frames) expect(link.sendFrame(frame)).toBe(true)
     await until(() => received.length === 500)
-    expect(received.map(({ index }) => index)).toEqual(Array.from({ length: 500 }, (_, i) => i))
-    expect(Buffer.from(received[7]!.entries[0]!.data!)).toEqual(Buffer.alloc(10, 7))
+    expect(received).toEqual(frames)
     expect(new Set(senders)).toEqual(new Set(['host-a']))
-  })
-
-  test('a packed frame reaches its handler whole, and is dropped while the link is down', async () => {
-    const frames: Buffer[] = []
-    const { events, link, serve, received } = await start({ onPacked: (_, frame) => void frames.push(frame) })
-    const server = await serve()
-    await until(() => events.length === 1)
-    const frame = Buffer.from(v1.RaftFrame.encode({ packed: Buffer.from('records') }).finish())
-    expect(link.sendFrame(frame)).toBe(true)
-    send(link, [message(1)])
-    await until(() => received.length === 1)
-    expect(frames).toEqual([frame])
-
-    await server.close()
-    await until(() => events.length === 2)
-    expect(link.sendFrame(frame)).toBe(false)
   })
 
   test('a packed frame that its handler refuses ends the stream, and the link reconnects', async () => {
@@ -122,23 +97,9 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
     })
     await serve()
     await until(() => events.length === 1)
-    link.sendFrame(v1.RaftFrame.encode({ packed: Buffer.from('x') }).finish())
+    link.sendFrame(frameOf('x'))
     await until(() => events.length === 3)
     expect(events).toEqual(['up b for a', 'down', 'up b for a'])
-  })
-
-  test('packed frames have the same size limit and queue bound', async () => {
-    const { world, events, link, serve } = await start()
-    await serve()
-    await until(() => events.length === 1)
-    const frameOf = (bytes: number) => v1.RaftFrame.encode({ packed: Buffer.alloc(bytes) }).finish()
-    expect(() => link.sendFrame(frameOf(17 * 1024 * 1024))).toThrow('fit in no frame')
-    world.cut()
-    const frame = frameOf(1024 * 1024)
-    let sent = 0
-    while (link.sendFrame(frame) && sent < 500) sent++
-    expect(sent).toBeGreaterThan(60)
-    expect(sent).toBeLessThan(100)
   })
 
   test('an idle link stays up', async () => {
@@ -158,7 +119,7 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
     await server.close()
     await until(() => events.length === 2)
     expect(events[1]).toBe('down')
-    expect(send(link, [message(1)])).toBe(false)
+    expect(link.sendFrame(frameOf('x'))).toBe(false)
     await serve()
     await until(() => events.length === 3)
     expect(events[2]).toBe('up b for a')
@@ -183,8 +144,8 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
     expect(events[1]).toBe('down')
     world.heal()
     await advanceUntil(() => events.length === 3)
-    send(link, [message(9)])
-    await advanceUntil(() => received.some(({ index }) => index === 9))
+    link.sendFrame(frameOf('x'))
+    await advanceUntil(() => received.length === 1)
   })
 
   test('a rejection is reported once per reason, and retried', async () => {
@@ -199,7 +160,7 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
     await serve()
     await until(() => asked >= 3)
     expect(events).toEqual(['refused wrong cluster'])
-    expect(send(link, [message(1)])).toBe(false)
+    expect(link.sendFrame(frameOf('x'))).toBe(false)
     refused = ''
     await until(() => events.length === 2)
     expect(events[1]).toBe('up b')
@@ -209,20 +170,21 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
     const { events, link, received, serve } = await start()
     await serve()
     await until(() => events.length === 1)
-    expect(send(link, [message(1, 4 * 1024 * 1024)])).toBe(true)
+    const frame = frameOf('large', 4 * 1024 * 1024)
+    expect(link.sendFrame(frame)).toBe(true)
     await until(() => received.length === 1)
-    expect(received[0]!.entries[0]!.data).toHaveLength(4 * 1024 * 1024)
-    expect(() => send(link, [message(1, 17 * 1024 * 1024)])).toThrow('fit in no frame')
+    expect(frame.equals(received[0]!)).toBe(true)
+    expect(() => link.sendFrame(frameOf('x', 17 * 1024 * 1024))).toThrow('fit in no frame')
   })
 
-  test('the queue for a stalled peer is bounded; further messages are dropped and send returns false', async () => {
+  test('the queue for a stalled peer is bounded; further frames are dropped and sendFrame returns false', async () => {
     const { world, events, link, serve } = await start()
     await serve()
     await until(() => events.length === 1)
     world.cut()
-    const frame = [message(1, 1024 * 1024)]
+    const frame = frameOf('x', 1024 * 1024)
     let sent = 0
-    while (send(link, frame) && sent < 500) sent++
+    while (link.sendFrame(frame) && sent < 500) sent++
     expect(sent).toBeGreaterThan(60)
     expect(sent).toBeLessThan(100)
   })
@@ -300,6 +262,6 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
     link.close()
     await server.close()
     expect(events).toEqual(['up b for a'])
-    expect(send(link, [message(1)])).toBe(false)
+    expect(link.sendFrame(frameOf('x'))).toBe(false)
   })
 }

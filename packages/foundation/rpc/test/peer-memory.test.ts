@@ -34,7 +34,6 @@ test('two links of one caller, through two addresses of a node, each get a contr
   const service = peerService(
     {
       hello: () => ({ hostId: 'host-b' }),
-      onMessages() {},
       onStream: () => () => {},
       onPacked: () => void events.push('frame'),
       async *snapshot() {},

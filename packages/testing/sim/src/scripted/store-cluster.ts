@@ -69,8 +69,8 @@ export class StoreNode extends SimNode {
 
   /** Delivers a message as if it had just arrived. */
   inject(message: v1.RaftMessage.$Properties): void {
-    const frame = v1.RaftFrame.encode({ messages: [message] }).finish()
-    this.machine.process?.enter(() => this.store.receive(v1.RaftFrame.decode(frame).messages as v1.RaftMessage[]))
+    const decoded = v1.RaftMessage.decode(v1.RaftMessage.encode(message).finish())
+    this.machine.process?.enter(() => this.store.handleFrame([decoded]))
   }
 
   protected override async open(process: Process): Promise<Served> {
