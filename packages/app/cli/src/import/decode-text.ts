@@ -3,7 +3,7 @@ import { quoted } from './record.ts'
 
 const HINT =
   'name its encoding, such as --encoding windows-1252, --encoding utf-16 or --encoding utf-16be; ' +
-  'save a workbook as "CSV UTF-8", and decompress an archive'
+  'save any other text as UTF-8 and a workbook as "CSV UTF-8", and decompress an archive'
 
 const BYTE_ORDER_MARKS = Object.entries({ 'utf-8': 'efbbbf', 'utf-16le': 'fffe', 'utf-16be': 'feff' })
 
