@@ -1,7 +1,7 @@
 /**
  * The packed frame: messages from one store to another, written straight from the Raft core's `Message` and read straight
  * into it. A frame stands alone, so losing one or reopening the stream affects no other. docs/internals/peer-protocol.md
- * describes the layout and its negotiation.
+ * describes the layout.
  */
 import { assert, limits, type LogIndex, type ReplicaId, type StoreId, type Term } from '@base-kv/base'
 import { PACKED_FRAME_TAG, v1 } from '@base-kv/protocol'

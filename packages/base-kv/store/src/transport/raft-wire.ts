@@ -37,7 +37,7 @@ export const isIncomingRaft = (one: Incoming): one is IncomingRaft => typeof one
 
 export const toWire = (one: Outgoing): WireMessage => (isOutgoingRaft(one) ? raftToWire(one) : one)
 
-/** The message as it would have arrived without packed frames. */
+/** The message in its protobuf form. */
 export const toProtobuf = (one: Incoming): v1.RaftMessage =>
   isIncomingRaft(one)
     ? v1.RaftMessage.decode(v1.RaftMessage.encode(raftToWire({ range: one.range, message: one })).finish())
