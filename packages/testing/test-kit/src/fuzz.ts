@@ -70,8 +70,9 @@ export async function fuzz(target: FuzzTarget): Promise<FuzzFindings> {
     const tookMs = cpuMs() - atMs
     const grown = allocated() - before
     if (made == null || made instanceof KvError) refused++
-    if (grown > allocatedBytesMax) throw problem(`takes ${grown} bytes`)
+    // Time is checked first, because a hang also leaves garbage, which would count as memory.
     if (tookMs > CPU_MS_MAX) throw problem(`takes ${Math.round(tookMs)} ms of CPU time`)
+    if (grown > allocatedBytesMax) throw problem(`takes ${grown} bytes`)
     slowestMs = Math.max(slowestMs, tookMs)
   }
   if (asked) {
