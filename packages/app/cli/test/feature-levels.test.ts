@@ -1,24 +1,9 @@
 /** Which feature level a cluster has, as nodes of two releases bootstrap it, join it and are upgraded. */
 import { describe, expect } from '@jest/globals'
-import type { NodeCluster } from '@base-kv/sim/nodes'
-import {
-  ClientLoad,
-  LATEST_LEVEL,
-  levelsOf,
-  noBalancers,
-  ok,
-  reaches,
-  replaceRelease,
-  run,
-  SERVING_LEVEL,
-  sleep,
-  startAtLevel,
-  startNodes,
-  startSupporting,
-  test,
-  text,
-  until,
-} from './upgrade-cluster.ts'
+import { LATEST_LEVEL, SERVING_LEVEL } from '@base-kv/landscape'
+import { ClientLoad, noBalancers, type NodeCluster, sleep, startNodes, test, text } from '@base-kv/sim/nodes'
+import { until } from '@base-kv/test-kit'
+import { levelsOf, ok, reaches, replaceRelease, run, startAtLevel, startSupporting } from './upgrade-cluster.ts'
 
 describe('without `cluster upgrade`', () => {
   test('a cluster of new nodes serves at the latest level from the start', async () => {

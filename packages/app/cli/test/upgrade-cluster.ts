@@ -1,25 +1,8 @@
-/**
- * Scripted clusters in which a level above the serving level exists, so that the tests can run the upgrade procedure. Import
- * everything through this module, because it must replace the latest level before any other module is loaded.
- */
-import { jest } from '@jest/globals'
-import type { ClusterNode, NodeCluster, NodeClusterOptions } from '@base-kv/sim/nodes'
-import * as levels from '../../../base-kv/landscape/src/level.ts'
-
-export const { SERVING_LEVEL } = levels
-export const LATEST_LEVEL = SERVING_LEVEL + 1
-
-jest.unstable_mockModule('../../../base-kv/landscape/src/level.ts', () => ({
-  ...levels,
-  LATEST_LEVEL,
-  commonLevel: (stores: Parameters<typeof levels.commonLevel>[0]) =>
-    Math.min(LATEST_LEVEL, ...stores.map(levels.supportedLevelOf)),
-}))
-
-const sim = await import('@base-kv/sim/nodes')
-const cli = await import('./simulated-cli.ts')
-export const { ClientLoad, noBalancers, sleep, startNodes, test, text } = sim
-export const { until } = await import('@base-kv/test-kit')
+/** Scripted clusters whose nodes run releases with different feature levels. */
+import { LATEST_LEVEL } from '@base-kv/landscape'
+import { type ClusterNode, NodeCluster, type NodeClusterOptions, sleep } from '@base-kv/sim/nodes'
+import { until } from '@base-kv/test-kit'
+import * as cli from './simulated-cli.ts'
 
 export const run = (c: NodeCluster, line: string): ReturnType<typeof cli.run> => cli.run(c, `${line} -o table`)
 export const ok = (c: NodeCluster, line: string): Promise<string> => cli.ok(c, `${line} -o table`)
@@ -47,7 +30,7 @@ export async function replaceRelease(c: NodeCluster, nodes: readonly ClusterNode
 
 /** A new cluster whose nodes support levels up to these. */
 export async function startSupporting(supported: number[], options: NodeClusterOptions = {}): Promise<NodeCluster> {
-  const c = new sim.NodeCluster(supported.length, options)
+  const c = new NodeCluster(supported.length, options)
   for (const [index, node] of c.nodes.entries()) node.supportedLevel = supported[index]
   await Promise.all(c.nodes.map((node) => node.start()))
   return c

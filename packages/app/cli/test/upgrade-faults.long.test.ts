@@ -1,21 +1,9 @@
 /** `base-kv cluster upgrade` in a cluster with a fault: it upgrades, or changes nothing and names a step that works. */
 import { describe, expect } from '@jest/globals'
-import type { ClusterNode, NodeCluster } from '@base-kv/sim/nodes'
-import {
-  LATEST_LEVEL,
-  levelsOf,
-  noBalancers,
-  ok,
-  reaches,
-  replaceRelease,
-  run,
-  SERVING_LEVEL,
-  sleep,
-  startAtLevel,
-  test,
-  text,
-  until,
-} from './upgrade-cluster.ts'
+import { LATEST_LEVEL, SERVING_LEVEL } from '@base-kv/landscape'
+import { type ClusterNode, noBalancers, type NodeCluster, sleep, test, text } from '@base-kv/sim/nodes'
+import { until } from '@base-kv/test-kit'
+import { levelsOf, ok, reaches, replaceRelease, run, startAtLevel } from './upgrade-cluster.ts'
 
 const SEE_STATUS = '`base-kv status` shows how to recover'
 

@@ -8,7 +8,7 @@ export const FIRST_LEVEL = 1
 /** The lowest level at which a range serves. Its leader raises a range that is below it. */
 export const SERVING_LEVEL = 5
 /** The highest level that this release supports. */
-export const LATEST_LEVEL = 5
+export const LATEST_LEVEL = 6
 
 /**
  * The level from which a logged entry is applied in a new way. A stored log can hold entries of any level, so a row never

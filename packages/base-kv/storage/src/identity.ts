@@ -13,8 +13,10 @@ const LEVELDB_LOG_FORMAT = 3
 export const REPAIRED_FORMAT = 4
 /** Every store is raised to this feature level when it opens. Its ranges follow through their logs. */
 export const OPENING_LEVEL = 5
-/** The format of a store at feature level 5. */
-const LATEST_FORMAT = 6
+/** The format of a store at feature level 5, which 0.8.0 can open. */
+const OPENING_FORMAT = 6
+/** The format of a store at feature level 6. */
+const LATEST_FORMAT = 7
 const FILE = 'identity.json'
 
 export function newIdentity(cluster: string, clock: Clock): StoreIdentity {
@@ -66,10 +68,10 @@ export async function readStoreId(directory: string): Promise<StoreId | undefine
   return text === undefined ? undefined : parseIdentity(join(directory, FILE), text).store
 }
 
-/** Also raises the format, which is the only field that makes a release without that level refuse the store. */
+/** Also sets the format, which is the only field that makes a release without that level refuse the store. */
 export const withLevel = (identity: StoreIdentity, level: number): StoreIdentity => ({
   ...identity,
-  formatVersion: LATEST_FORMAT,
+  formatVersion: level > OPENING_LEVEL ? LATEST_FORMAT : OPENING_FORMAT,
   level,
 })
 

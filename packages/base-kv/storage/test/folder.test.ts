@@ -17,6 +17,19 @@ test('a store keeps its identity', async () => {
   await second.close()
 })
 
+test('a store keeps format 6, which 0.8.0 opens, until it enables feature level 6', async () => {
+  await using folder = await temporaryFolder()
+  const first = await open(folder.path)
+  expect(first.identity).toMatchObject({ formatVersion: 6, level: 5 })
+  await first.enableLevel(6)
+  await first.close()
+  const second = await open(folder.path)
+  expect(second.identity).toMatchObject({ formatVersion: 7, level: 6 })
+  await second.resetLevel()
+  expect(second.identity).toMatchObject({ formatVersion: 6, level: 5 })
+  await second.close()
+})
+
 test('a folder of another cluster or of a newer build is refused', async () => {
   await using folder = await temporaryFolder()
   await open(folder.path).then((storage) => storage.close())

@@ -15,6 +15,7 @@ export async function openNode(process: Process, wiring: Wiring, service: string
     {
       log: process.log,
       onPoison: (error) => process.poisoned(error),
+      supportedLevel: process.machine.world.plan.level,
       hasNoFormerPeers: process.machine.dead.length === 0,
     },
     wiring.depsOf(process),

@@ -1,6 +1,7 @@
 /** The complete nodes of one random run, with the process of its clients and its nemesis. */
 import { KvError, toKvError } from '@base-kv/base'
 import { type ClientOptions, type SnapshotClient, openClient } from '@base-kv/client/internal'
+import { SERVING_LEVEL } from '@base-kv/landscape'
 import { defaultCompactionOptions } from '@base-kv/range'
 import { Violation } from '../checkers/violation.ts'
 import type { Prng } from '../prng.ts'
@@ -46,6 +47,7 @@ export class Rig {
         ended: (process) => this.#ended(process),
         logged: (_level, message): void => this.onLog(machine, message),
       })
+      machine.openingLevel = SERVING_LEVEL
     }
     const connections = { died() {}, reset: (from: number, to: number) => this.#reset(from, to) }
     this.nemesis = new StoreNemesis(world, prng.fork(), connections, ownership, nodeFaultsOf(world, prng.fork()))

@@ -52,6 +52,8 @@ export class ClusterNode extends SimNode {
     super(cluster.stage, name)
     this.cluster = cluster
     this.address = addressOf(this.machine.number)
+    this.supportedLevel = this.machine.openingLevel
+    this.machine.openingLevel = Math.min(this.machine.openingLevel, SERVING_LEVEL)
   }
 
   /** Its latest process. Read it directly, but make calls that change it inside `run`, so that it owns their timers. */
@@ -76,11 +78,10 @@ export class ClusterNode extends SimNode {
       const service = options.directory.slice(`${DATA_DIR}/stores/`.length)
       return process.openStorage(options, deps, service === first ? this.machine : this.machine.filesOf(service))
     }
-    const { openingLevel } = this.machine
     const deps = {
       log: process.log,
       onPoison: process.poisoned.bind(process),
-      supportedLevel: this.supportedLevel ?? (openingLevel < SERVING_LEVEL ? openingLevel : undefined),
+      supportedLevel: this.supportedLevel,
       hasNoFormerPeers: this.machine.dead.length === 0,
     }
     const startAdminServer = this.admin.start.bind(this.admin)

@@ -1,5 +1,5 @@
 import { assert, type Clock, type Timers } from '@base-kv/base'
-import { SERVING_LEVEL } from '@base-kv/landscape'
+import { LATEST_LEVEL } from '@base-kv/landscape'
 import type { Range } from '@base-kv/range'
 import { until } from '@base-kv/test-kit'
 import { Prng } from '../prng.ts'
@@ -34,7 +34,7 @@ export interface SimClusterOptions {
    * the key space. Set this to turn the checks off, if the script breaks one of these invariants on purpose.
    */
   readonly mayDiverge?: boolean
-  /** The feature level at which the stores open and serve, to write the data of a low level. Default: the serving level. */
+  /** The feature level at which the cluster serves. Default: the latest. */
   readonly level?: number
 }
 
@@ -154,7 +154,7 @@ function faultFreePlan(
     isSteady = false,
     limits = {},
     mayDiverge = false,
-    level = SERVING_LEVEL,
+    level = LATEST_LEVEL,
   }: SimClusterOptions,
   electionTimeoutMs: number,
 ): Plan {

@@ -4,7 +4,7 @@
  * can neither receive nor send.
  */
 import { assert, type Clock, KvError, type Log, type LogFields, type StoreId, type Timers } from '@base-kv/base'
-import { FIRST_LEVEL, SERVING_LEVEL } from '@base-kv/landscape'
+import { FIRST_LEVEL, LATEST_LEVEL } from '@base-kv/landscape'
 import type { Gateway } from '@base-kv/server'
 import { openStorageOver, type Storage, type StorageDeps, type StorageOptions } from '@base-kv/storage'
 import type { Store } from '@base-kv/store'
@@ -80,7 +80,7 @@ export class Machine implements StoreFiles, ReadDisk {
   /** Earlier store IDs of this machine, whose disks were wiped. */
   readonly dead: StoreId[] = []
   level = FIRST_LEVEL
-  /** The level that a store records when it opens, as in `openStorage`. Lower it to write the data of a low level. */
+  /** The level that a store records when it opens. That of a complete node is at most the serving level, as in `openStorage`. */
   openingLevel: number
   syncMs: number
   /** Added to every sync. */
@@ -124,7 +124,7 @@ export class Machine implements StoreFiles, ReadDisk {
   constructor(world: SharedWorld<Machine, Process>, number: number, clock: LocalClock, deps: MachineDeps) {
     this.world = world
     this.number = number
-    this.openingLevel = world.plan.level ?? SERVING_LEVEL
+    this.openingLevel = world.plan.level ?? LATEST_LEVEL
     this.clock = clock
     this.deps = deps
     this.store = idOf(number, 0)

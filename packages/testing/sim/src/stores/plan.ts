@@ -1,4 +1,5 @@
 /** What a seed draws before the run: the cluster, its limits (small, so that rare paths are common) and the faults. */
+import { SERVING_LEVEL } from '@base-kv/landscape'
 import type { LinkOptions } from '../network.ts'
 import { Prng } from '../prng.ts'
 import { type Fault, storeFaults } from './coverage.ts'
@@ -43,7 +44,7 @@ export interface Plan extends LinkOptions {
   readonly hasCompactionDebt?: boolean
   /** The mean duration of a read from the disk, which every get or scan needs that misses the write buffer. Default: 0. */
   readonly missMs?: number
-  /** The feature level at which the stores open and serve, to write the data of a low level. Default: the serving level. */
+  /** The feature level at which the cluster serves. Default: the latest. */
   readonly level?: number
   /**
    * The mean time for which a snapshot's sender pauses before a chunk, so that other events fall into its transfer. The
@@ -122,6 +123,7 @@ export function drawPlan(seed: number, prng: Prng): Plan {
     hasCompactionDebt: seed > 90 && seed % 10 === 3,
     missMs: seed > 90 && seed % 10 === 1 ? 4 : 0,
     ...(seed > 122 && seed % 8 === 2 && { chunkGapMs: electionTimeoutMs }),
+    ...(seed % 8 === 7 && { level: SERVING_LEVEL }),
     replicaCheckMs: seed < CHECKS_FROM_SEED ? null : 5 * electionTimeoutMs,
     majorityFirst: false,
     keepsDisks: false,
