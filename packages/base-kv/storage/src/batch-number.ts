@@ -3,7 +3,7 @@
  * sequence number and the other database's last synced one. A database that ends before the number that the other has
  * recorded has lost durable writes.
  */
-import { decodeRecord, encodeRecord, writeU64 } from './byte-codec.ts'
+import { ByteWriter, decodeRecord, encodeRecord } from './byte-codec.ts'
 import type { EngineBatch, LogEngine } from './engine.ts'
 
 const VERSION = 1
@@ -12,12 +12,13 @@ type Readable = Pick<LogEngine, 'get'>
 
 export class BatchNumber {
   readonly #key: Uint8Array
-  readonly #body = Buffer.alloc(16)
   #issued: number
   /** The last synced batch number. */
   durable: number
   /** The other database's number, as recorded in this one's last batch at startup. */
   readonly otherDurable: number
+  /** Stored with each number. Releases up to 0.8.0 drop it, so it is empty after they have written a batch. */
+  attachment: Uint8Array
 
   /** @throws KvError Corrupt */
   constructor(key: Uint8Array, engine: Readable) {
@@ -26,15 +27,16 @@ export class BatchNumber {
     const reader = record && decodeRecord('the running number', VERSION, key, record)
     this.durable = reader?.u64() ?? 0
     this.otherDurable = reader?.u64() ?? 0
+    this.attachment = reader && !reader.isAtEnd ? reader.bytes() : new Uint8Array(0)
     this.#issued = this.durable
   }
 
   /** Adds the next number to `batch`. Pass it to `markDurable` after the sync. */
   assign(batch: EngineBatch, other: BatchNumber): number {
     this.#issued++
-    writeU64(this.#body, this.#issued, 0)
-    writeU64(this.#body, other.durable, 8)
-    batch.put(this.#key, encodeRecord(VERSION, this.#key, this.#body))
+    const body = new ByteWriter().u64(this.#issued).u64(other.durable)
+    if (this.attachment.length > 0) body.bytes(this.attachment)
+    batch.put(this.#key, encodeRecord(VERSION, this.#key, body.take()))
     return this.#issued
   }
 

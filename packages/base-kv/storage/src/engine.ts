@@ -116,7 +116,7 @@ export type Pair = readonly [key: Uint8Array, value: Uint8Array, meta?: PairMeta
 /** What the data store keeps beside a value from range level 2 on. Engines never see it. */
 export interface PairMeta {
   readonly revision: number
-  /** Defined by the service; less than 64 KiB. */
+  /** The encoded `KeyLifetime` of a pair that expires; less than 64 KiB. */
   readonly attributes: Uint8Array | null
 }
 

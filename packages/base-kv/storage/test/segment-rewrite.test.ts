@@ -301,7 +301,8 @@ test('pairs with and without metadata keep their form through a rewrite and thro
   await prepare(storage)
   const data = storage.data.range(R1)
   data.put('user', '71', bytes(''), { revision: 2 ** 52 + 1, attributes: null })
-  data.put('user', '72', bytes('new'), { revision: 7, attributes: bytes('ttl') })
+  // The attributes encode a TTL of 116 ms.
+  data.put('user', '72', bytes('new'), { revision: 7, attributes: bytes('\bt') })
   data.setApplied(data.record.applied)
   expect(storage.data.stats.rewrites).toBe(0)
   await until('the rewrite', () => storage.data.stats.rewrites > 0)
@@ -315,7 +316,7 @@ test('pairs with and without metadata keep their form through a rewrite and thro
     ).toEqual([
       ['old', undefined, undefined],
       ['', 2 ** 52 + 1, null],
-      ['new', 7, 'ttl'],
+      ['new', 7, '\bt'],
     ])
   }
   await storage.close()

@@ -8,6 +8,7 @@ import type { Leaving, RangeDescriptor, RangeVersion, ReplicaDescriptor, StoreDe
 import type { v1 } from '@base-kv/protocol'
 import { initialConfig, MessageType } from '@base-kv/raft'
 import { crashOnBug, dataStalledSinceMs, diskStalledMs, type Range, type ReplicaCounters } from '@base-kv/range'
+import type { ExpiryIndex } from '@base-kv/storage'
 import { chooseRanges, type RangeChoice } from './describe/choose-ranges.ts'
 import { describeCorrupt } from './replicas/corrupt-replica.ts'
 import { mergeTarget } from './change/merge-request.ts'
@@ -107,6 +108,10 @@ export class Store {
 
   get counters(): Readonly<ReplicaCounters> {
     return this.#context.counters
+  }
+
+  get expiryIndex(): ExpiryIndex {
+    return this.#context.storage.data.expiryIndex
   }
 
   /** The highest feature level that this store has durably enabled. */

@@ -27,6 +27,8 @@ export const limits = {
   removeKeysMax: 256,
   /** A TTL is between one second and ten years. */
   ttlMinMs: 1_000,
+  /** TTLs up to this length are measured only by monotonic clocks. The expiry index stores them apart from longer ones. */
+  monotonicTtlMaxMs: 60_000,
   ttlMaxMs: 3_650 * 86_400_000,
   leaseKeyBytesMax: 256,
   /** Watch streams that one node serves. */

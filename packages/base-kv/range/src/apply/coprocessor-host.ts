@@ -92,6 +92,7 @@ export class CoprocessorHost {
       },
       get: (key) => state.data().get('user', key),
       getStored: (key) => state.data().getStored('user', key),
+      whenLoaded: (keys, read) => new QueryReader(this.#source, null).whenLoaded(keys, read),
       readView: () => state.data().readView(),
     }
   }
@@ -370,6 +371,7 @@ export class CoprocessorHost {
         state.data().delete('user', key)
         if (drawn) window.accessed(keyBytes(key))
       },
+      unindex: (key, stored) => state.data().unindex(key, stored),
       needs: (span) => {
         if (this.#usage) this.#usage.span = span
       },

@@ -64,10 +64,10 @@ export interface RangeReader {
   /** Like `get`, with the pair's metadata. Present from level 2 on. */
   getStored?(key: Key): StoredValue | undefined
   /**
-   * Whether the store's gets have recently waited for the disk. Absent in the reader that `reset` gets, which never waits.
+   * Whether the store's gets have recently waited for the disk. Absent in the reader that `reset` gets.
    */
   readonly areReadsSlow?: boolean
-  /** See the function `whenLoaded`. Absent wherever `areReadsSlow` is. */
+  /** See the function `whenLoaded`. Absent in a reader that never waits. */
   whenLoaded?<T>(keys: readonly Key[], read: () => T | Promise<T>): T | Promise<T>
   /** A consistent view for scans; the caller closes it. With `span`, it is cheaper, and valid only for the pairs in that. */
   readView(span?: Boundary): RangeView
@@ -100,6 +100,8 @@ export interface RangeWriter extends Pick<RangeReader, 'boundary' | 'level' | 'f
   /** The key's `putLate` object, if it is not encoded yet. This differs between replicas, so use it only as a cache. */
   late(key: Key): LateValue | undefined
   delete(key: Key): void
+  /** See `RangeData.unindex`. Its read is not load, but belongs in `rehearse`. */
+  unindex(key: Key, stored?: StoredValue): void
   /** Like `RangeReader.needs`, for a command that names keys which it does not access. */
   needs?(span: Boundary): void
   /** Registers a hook that runs only if the command is not refused. */

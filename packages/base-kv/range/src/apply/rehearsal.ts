@@ -66,6 +66,7 @@ export class Rehearsal {
       },
       put: (key, value) => void written.set(keyText(key), value),
       delete: (key) => void written.set(keyText(key), undefined),
+      unindex: (key) => void getStored(key),
       putLate() {},
       late: () => undefined,
       afterCommit() {},

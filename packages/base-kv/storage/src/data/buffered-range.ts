@@ -1,6 +1,7 @@
 /** One range's applied state. Puts go to the write buffer; reads check it before the engine. */
 import { assert, type Boundary, fail, type LogIndex, type RangeId, type ReplicaId } from '@base-kv/base'
 import { slotKey, slotRange } from './data-keys.ts'
+import type { BufferedExpiryIndex } from './expiry-index.ts'
 import { type Memtable, SlotBuffer } from './memtable.ts'
 import { keyText } from './key-text.ts'
 import type { Applied, Key, KeySpace, LateValue, RangeData, RangeRecord, RangeView, ReadAhead } from './data-port.ts'
@@ -16,10 +17,14 @@ import { SizeSample } from './size-sample.ts'
 import { decodeValue } from './value-codec.ts'
 import { CHANGE_OVERHEAD, type WriteBuffer } from './write-buffer.ts'
 
+/** An entry that replaces more than this leaves the further index entries outdated, instead of blocking the event loop. */
+const UNINDEXED_BYTES_MAX = 4 * 1024 * 1024
+
 export interface BufferedRangeDeps {
   readonly engine: Engine
   readonly buffer: WriteBuffer
   readonly reads: PointReads
+  readonly expiryIndex: BufferedExpiryIndex
   /** Called after each apply step, to schedule a flush. */
   readonly touched: () => void
 }
@@ -45,6 +50,8 @@ export class BufferedRange implements RangeData {
   /** Set during `ReadAhead.use`. */
   #loaded: LoadedValues | null = null
   #stepOpen = false
+  /** The bytes that `unindex` has read in this apply step. */
+  #unindexedBytes = 0
   #captured: CapturedChanges | null = null
   #user = noTarget()
   #local = noTarget()
@@ -111,6 +118,7 @@ export class BufferedRange implements RangeData {
     this.#countWrite(space, name, key.length + value.length)
     if (this.#captured !== null && space === 'user') this.#captured.set(name, stored)
     this.#deps.buffer.count(key.length + value.length + metaBytes(meta) + CHANGE_OVERHEAD)
+    if (meta?.attributes) this.#deps.expiryIndex.add(name, stored, true)
   }
 
   putLate(space: KeySpace, key: Key, value: LateValue): void {
@@ -134,6 +142,13 @@ export class BufferedRange implements RangeData {
     this.#deps.buffer.count(key.length + CHANGE_OVERHEAD)
   }
 
+  unindex(key: Key, known?: StoredValue): void {
+    const stored = known ?? (this.#unindexedBytes < UNINDEXED_BYTES_MAX ? this.getStored('user', key) : undefined)
+    if (!stored) return
+    if (!known) this.#unindexedBytes += valueOf(stored).length
+    this.#deps.expiryIndex.remove(keyText(key), stored)
+  }
+
   setApplied(applied: Applied, state: Uint8Array = this.#stored.record.state): void {
     const { record, segments } = this.#stored
     this.reshape({ boundary: record.boundary, applied, state }, segments)
@@ -149,6 +164,7 @@ export class BufferedRange implements RangeData {
     this.#stored = { replica, record, segments, localSlot, provenance }
     if (this.#stepOpen) {
       this.#stepOpen = false
+      this.#unindexedBytes = 0
       this.#deps.buffer.openSteps--
     }
     const { buffer } = this.#deps
@@ -169,11 +185,13 @@ export class BufferedRange implements RangeData {
   /** Moves a segment to a new slot, given its `pairs` from a view and the changes captured since that view. */
   move({ boundary, slot }: Segment, pairs: readonly Pair[], captured: CapturedChanges): void {
     assert(!this.#stepOpen, 'keys move between two steps')
-    const { buffer } = this.#deps
+    const { buffer, expiryIndex } = this.#deps
     const { changes } = buffer.current.slot(slot)
     const put = (name: string, value: StoredValue): void => {
       changes.set(name, value)
       buffer.count(name.length + valueOf(value).length + CHANGE_OVERHEAD)
+      // The build may have passed the new slot, and not reach the old one before it is cleared.
+      if (!expiryIndex.isComplete) expiryIndex.add(name, value, false)
     }
     for (const [key, value, meta] of pairs) {
       const name = keyText(key)

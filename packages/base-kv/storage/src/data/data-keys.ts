@@ -5,6 +5,7 @@
  *   r <range>    range record: applied position, state, boundary, segments
  *   a <range>    absorbed by a merge or snapshot; its log is yet to be deleted
  *   b <range> <part>   a bucket or the header of the range's size sample
+ *   i <zeros> <position>   an entry of the expiry index
  *   s <slot> <key>   one pair; the slot (8 bytes, never reused) belongs to user or local keys of one or more ranges
  */
 import { rangeIdToBytes, type RangeId } from '@base-kv/base'
@@ -14,7 +15,11 @@ import type { Key } from './data-port.ts'
 /** The letter and the slot in front of a key. */
 export const SLOT_PREFIX_BYTES = 9
 
+/** Stands for the expiry index wherever a slot is expected. */
+export const INDEX_SLOT = -1
+
 const SLOT = 's'.charCodeAt(0)
+const INDEX = 'i'.charCodeAt(0)
 
 export const dataKeys = {
   format: Buffer.from('mformat'),
@@ -39,8 +44,8 @@ export function slotKey(slot: number, key: Key): Buffer {
 }
 
 export function writeSlotPrefix(bytes: Buffer, slot: number, offset: number): void {
-  bytes[offset] = SLOT
-  writeU64(bytes, slot, offset + 1)
+  bytes[offset] = slot === INDEX_SLOT ? INDEX : SLOT
+  writeU64(bytes, Math.max(slot, 0), offset + 1)
 }
 
 /** The engine keys for [start, end) in a slot; null is unbounded. */

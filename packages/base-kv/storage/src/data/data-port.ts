@@ -1,6 +1,7 @@
 /** The applied state of all ranges of one store. The rules in ports.ts apply. */
 import type { Boundary, LogIndex, RangeId, Term } from '@base-kv/base'
 import type { Pace, Pair, PairMeta, Step } from '../engine.ts'
+import type { ExpiryEntry } from './expiry-entry.ts'
 import type { StoredValue } from './pair-meta.ts'
 import type { Provenance } from './provenance.ts'
 import type { SizeSample } from './size-sample.ts'
@@ -57,12 +58,21 @@ export interface RangeData {
   /** Whether the store's recent gets have waited for the disk, so that callers should read ahead. */
   readonly areReadsSlow: boolean
   readAhead(): ReadAhead
-  /** Key in the boundary (asserted by the caller, not here: it is the hot path). */
+  /**
+   * Key in the boundary (asserted by the caller, not here: it is the hot path). A user pair with attributes enters the
+   * expiry index.
+   */
   put(space: KeySpace, key: Key, value: Uint8Array, meta?: PairMeta): void
   putLate(space: KeySpace, key: Key, value: LateValue): void
   /** The key's last `putLate` value, unless it has been encoded since. */
   late(space: KeySpace, key: Key): LateValue | undefined
   delete(space: KeySpace, key: Key): void
+  /**
+   * Removes a user pair from the expiry index. Call it just before the pair is replaced or deleted.
+   * @param stored the pair, if the caller has read it
+   * @throws KvError Corrupt
+   */
+  unindex(key: Key, stored?: StoredValue): void
   /**
    * Ends an apply step: the writes since the last call become flushable, atomically with `applied`. Call it
    * synchronously after each entry's writes. Pass `state` only if it changed.
@@ -163,7 +173,34 @@ export interface SnapshotLoad {
   abandon(): void
 }
 
+/** The expiring keys of all ranges of a store. It has every such key, and may have entries that are outdated. */
+export interface ExpiryIndex {
+  /** False until `build` has read all pairs that an earlier release wrote. */
+  readonly isComplete: boolean
+  /** `isNew` is false for an entry that comes from a snapshot or from `build`, and so may be of any age. */
+  onAdded: ((entry: ExpiryEntry, isNew: boolean) => void) | null
+  /**
+   * The first entries from position `from` to before `to`. Only an empty result means that there are no more.
+   * @throws KvError
+   */
+  read(from: string, to: string, entriesMax: number): Promise<ExpiryEntry[]>
+  /**
+   * Reads the entries' pairs, and removes the entries that match none.
+   * @returns those that match, and those that must stay for now because a snapshot is being loaded
+   * @throws KvError Corrupt
+   */
+  dropOutdated(entries: readonly ExpiryEntry[]): Promise<Record<'current' | 'deferred', readonly ExpiryEntry[]>>
+  /**
+   * Indexes one more page of pairs. The progress survives a restart. One call at a time.
+   * @throws KvError
+   */
+  build(): Promise<void>
+  /** Completes the index of a store that has no expiring key. */
+  skipBuild(): void
+}
+
 export interface DataStore {
+  readonly expiryIndex: ExpiryIndex
   /** @throws KvError NotFound when this store has no initialised replica of the range */
   range(range: RangeId): RangeData
   has(range: RangeId): boolean

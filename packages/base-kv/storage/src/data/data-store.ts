@@ -15,6 +15,7 @@ import {
 import { BufferedRange } from './buffered-range.ts'
 import { DataFlush, type DataFlushDeps } from './data-flush.ts'
 import { dataKeys } from './data-keys.ts'
+import { BufferedExpiryIndex } from './expiry-index.ts'
 import type { Memtable } from './memtable.ts'
 import { keyText } from './key-text.ts'
 import type { Applied, DataStats, DataStore, LoadOptions, RangeData, RangeRecord, SnapshotLoad } from './data-port.ts'
@@ -54,6 +55,7 @@ export interface NewHalf {
 }
 
 export class BufferedDataStore implements DataStore {
+  readonly expiryIndex: BufferedExpiryIndex
   readonly #engine: Engine
   readonly #buffer = new WriteBuffer()
   readonly #reads: PointReads
@@ -76,6 +78,16 @@ export class BufferedDataStore implements DataStore {
       samples: new SavedSamples(found.samples, this.#ranges),
       onFlushed: (memtables) => this.#flushed(memtables),
     })
+    this.expiryIndex = new BufferedExpiryIndex(
+      {
+        ...deps,
+        buffer: this.#buffer,
+        flush: this.#flush,
+        ranges: () => this.#ranges.values(),
+        hasLoads: () => this.#loads.slots.length > 0,
+      },
+      found.slots.length === 0 && found.corrupt.size === 0,
+    )
     this.#slots = new Slots(
       {
         engine: deps.engine,
@@ -91,6 +103,7 @@ export class BufferedDataStore implements DataStore {
     this.#loads = new SnapshotLoads({
       flush: this.#flush,
       timers: deps.timers,
+      expiryIndex: this.expiryIndex,
       allocate: () => this.allocate(),
       clear: (slots) => this.#slots.clear(slots),
     })
@@ -349,6 +362,7 @@ export class BufferedDataStore implements DataStore {
       engine: this.#engine,
       buffer: this.#buffer,
       reads: this.#reads,
+      expiryIndex: this.expiryIndex,
       touched: () => this.#flush.touched(),
     }
     this.#ranges.set(range, new BufferedRange(range, stored, deps))

@@ -5,6 +5,7 @@
  */
 import { assert, limits, type RangeId, type Timers } from '@base-kv/base'
 import type { DataFlush } from './data-flush.ts'
+import type { BufferedExpiryIndex } from './expiry-index.ts'
 import { keyText } from './key-text.ts'
 import type { KeySpace, LoadPosition, SnapshotLoad } from './data-port.ts'
 import { withMeta } from './pair-meta.ts'
@@ -20,6 +21,7 @@ export interface FreshSlots {
 export interface SnapshotLoadsDeps {
   readonly flush: DataFlush
   readonly timers: Timers
+  readonly expiryIndex: BufferedExpiryIndex
   readonly allocate: () => Promise<FreshSlots>
   readonly clear: (slots: readonly number[]) => void
 }
@@ -110,7 +112,12 @@ class Load implements SnapshotLoad {
   async add(space: KeySpace, pairs: readonly Pair[]): Promise<void> {
     assert(!this.isSuspended, 'a suspended load takes nothing')
     const slot = space === 'user' ? this.slots.user : this.slots.local
-    await this.#deps.flush.enqueueUnnumbered((batch, encoder) => {
+    const { flush, expiryIndex } = this.#deps
+    // These entries go to the write buffer, which is flushed before the load is installed.
+    const expiring = pairs.filter(([, , meta]) => meta?.attributes)
+    for (const [key, value, meta] of expiring) expiryIndex.add(keyText(key), withMeta(value, meta), false)
+    if (expiring.length > 0) flush.touched()
+    await flush.enqueueUnnumbered((batch, encoder) => {
       for (const [key, value, meta] of pairs) {
         const name = keyText(key)
         if (space === 'user') this.sample.set(name, key.length + value.length)
