@@ -14,7 +14,6 @@ import { type KvQueryDeps, queries } from './kv-queries.ts'
 import { KvReplica } from './kv-replica.ts'
 import { toKey } from './spans.ts'
 import { KvState } from './state/kv-state.ts'
-import type { Feeds } from './watch/feeds.ts'
 
 /** The size of a stored value is unknown before apply, so each read is assumed to be large. */
 const READ_WEIGHT_BYTES = 512 * 1024
@@ -37,11 +36,11 @@ export class KvCoprocessor implements Coprocessor {
     return coprocessor.#replica
   }
 
-  reset(_boundary: Boundary, { state, records, occasion }: ResetRange): void {
+  reset(_boundary: Boundary, { state, records }: ResetRange): void {
     this.close()
     if (!records) return
     this.#replica = new KvReplica(state, records, this.#deps)
-    this.#deps.opened(this.#replica, occasion === 'snapshot')
+    this.#deps.opened(this.#replica)
   }
 
   check(kind: number, body: Uint8Array): KvError | null {
@@ -65,20 +64,18 @@ export class KvCoprocessor implements Coprocessor {
 
   mayRead(kind: number): boolean {
     const command = commands.get(kind)
-    return command?.readKeys !== undefined || (command?.deletedKeys !== undefined && this.#feeds !== null)
+    if (command?.readKeys) return true
+    const state = this.#replica?.state
+    return command?.deletedKeys !== undefined && state !== undefined && (state.mayExpire || state.feeds.size > 0)
   }
 
-  rehearse(kind: number, body: Uint8Array, state: RangeWriter): void {
+  rehearse(kind: number, body: Uint8Array, pairs: RangeWriter): void {
     const command = commands.get(kind)
-    const feeds = this.#feeds
-    for (const key of command?.readKeys?.(body) ?? []) state.get(key)
-    if (feeds) for (const key of command?.deletedKeys?.(body) ?? []) if (feeds.watches(key)) state.get(key)
-  }
-
-  /** null if nothing is watched. */
-  get #feeds(): Feeds | null {
-    const feeds = this.#replica?.state.feeds
-    return feeds?.size ? feeds : null
+    const state = this.#replica?.state
+    for (const key of command?.readKeys?.(body) ?? []) pairs.get(key)
+    if (!state?.mayExpire && !state?.feeds.size) return
+    for (const key of command?.deletedKeys?.(body) ?? [])
+      if (state.mayExpire || state.feeds.watches(key)) pairs.get(key)
   }
 
   query(kind: number, body: Uint8Array, state: RangeReader): Uint8Array | Promise<Uint8Array> {

@@ -101,7 +101,7 @@ const list: readonly Query[] = [
   {
     kind: KvQuery.counterAges,
     isBackground: true,
-    answer: (_body, _state, replica, deps) => deps.counterAges(served(replica)) ?? EMPTY,
+    answer: (_body, _state, replica, deps) => served(replica).ages.times.encode(deps.clock.monotonicMs()),
   },
   snapshotQuery(KvQuery.locateSnapshot),
   snapshotQuery(KvQuery.decision),

@@ -7,13 +7,15 @@ import type { PairMeta } from '@base-kv/storage'
 import { BlockedReads } from './blocked-reads.ts'
 import type { Command, Leader } from './commands/command.ts'
 import { commandOf, commands } from './commands/table.ts'
-import type { Timer } from './expiry/expiry-queue.ts'
+import type { Deadlines } from './expiry/deadlines.ts'
+import type { Expirer } from './expiry/expirer.ts'
+import { OverdueKeys } from './expiry/overdue-keys.ts'
 import { MONOTONIC_TTL_MAX_MS, type QuorumClock } from './expiry/quorum-clock.ts'
-import type { WriteTimes } from './expiry/write-times.ts'
+import { WriteAges, type WriteAgesDeps } from './expiry/write-ages.ts'
 import { KvCommand, outside } from './kv-commands.ts'
 import type { LockQueues } from './locks/lock-queues.ts'
 import { holds, type Span, successor, toKey, toSpan } from './spans.ts'
-import { describeMeta, type Lifetime, lifetimeOf, readEntry, toKeyAt } from './state/entry.ts'
+import { describeMeta, expiryVersion, type Lifetime, lifetimeOf, readEntry, toKeyAt } from './state/entry.ts'
 import { KvState } from './state/kv-state.ts'
 import { DeferredCleanup } from './txn/deferred-cleanup.ts'
 import { type Decision, decodeDecision, type TxnId } from './txn/txn-table.ts'
@@ -23,38 +25,23 @@ import type { Answer } from './waiters.ts'
 import { ReplicaPolls, type ReplicaPollsDeps } from './watch/replica-polls.ts'
 
 /** What a replica needs from its node. Nothing here affects the outcome of a logged command. */
-export interface KvReplicaDeps extends ReplicaPollsDeps {
+export interface KvReplicaDeps extends ReplicaPollsDeps, WriteAgesDeps {
   /** The wall clock that most nodes agree on. */
   readonly clusterClock: Clock
+  readonly deadlines: Deadlines
+  /** null until the node has started. */
+  readonly expirer: Expirer | null
   readonly lockQueues: LockQueues
   readonly turnQueues: LockQueues
-  opened(replica: KvReplica, isFromSnapshot: boolean): void
+  opened(replica: KvReplica): void
   closed(replica: KvReplica): void
-  lifetimeChanged(
-    replica: KvReplica,
-    key: string,
-    revision: number,
-    lifetime: Lifetime | null,
-    valueBytes: number,
-  ): void
-  /** The time until a key's TTL ends; negative if it is overdue. */
-  remainingMs(replica: KvReplica, key: string, revision: number, lifetime: Lifetime): number
   committed(decision: Decision): void
   isCoordinating(id: TxnId): boolean
-  quorumClock(replica: KvReplica): Pick<QuorumClock, 'now' | 'sampled' | 'extrapolate'> | undefined
-  /** The encoded answer to `KvQuery.counterAges`. */
-  counterAges(replica: KvReplica): Uint8Array | undefined
+  quorumClock(replica: KvReplica): QuorumClock | undefined
 }
 
 /** Small commands can have large replies. Apply depends on this bound, so changing it needs a new range level. */
 const ENTRY_REPLY_BYTES_MAX = 32 * 1024 * 1024
-
-/** The part of `ExpiryScan` that reads use. */
-interface ReplicaExpiry {
-  readonly times?: WriteTimes
-  learned(isStale: boolean): Promise<void> | null
-  timerOf(key: string, revision: number, lifetime: Lifetime): Timer
-}
 
 export class KvReplica {
   readonly state: KvState
@@ -63,9 +50,9 @@ export class KvReplica {
   readonly span: Span
   readonly polls: ReplicaPolls
   readonly cleanup: DeferredCleanup
+  readonly ages: WriteAges
+  readonly overdue: OverdueKeys
   isClosed = false
-  /** Dates the replica's writes. The node sets it when the replica opens; reads in progress use it after the close. */
-  expiry: ReplicaExpiry | null = null
   readonly #deps: KvReplicaDeps
   readonly #leader: Leader
   readonly #queue: WaitQueue
@@ -83,11 +70,13 @@ export class KvReplica {
       span: this.span,
       floor: () => reader.floor,
       level: () => reader.level,
-      lifetimeChanged: (key, revision, lifetime, valueBytes) =>
-        deps.lifetimeChanged(this, key, revision, lifetime, valueBytes),
+      ttlStarted: () => this.ages.checkpoint(),
+      deletedUnread: (span) => deps.expirer?.suspect(span),
       recorded: (event) => this.polls.recorded(event),
       written: (key, exists) => deps.lockQueues.written(key, exists),
     })
+    this.ages = new WriteAges(this, deps)
+    this.overdue = new OverdueKeys(this, deps)
     const { txns } = this.state
     const queue = new WaitQueue({ clock: deps.clock, timers: deps.timers, txns })
     this.#queue = queue
@@ -117,7 +106,13 @@ export class KvReplica {
 
   /** The metadata fields of a GetReply or KeyValue. */
   describe(key: Uint8Array, meta: PairMeta): Omit<v1.GetReply.$Properties, 'value'> {
-    return describeMeta(meta, (lifetime) => this.#deps.remainingMs(this, toKey(key), meta.revision, lifetime))
+    return describeMeta(meta, (lifetime) => this.remainingMs(toKey(key), meta.revision, lifetime))
+  }
+
+  /** The time until a key's TTL ends; negative if it is overdue. */
+  remainingMs(key: string, revision: number, lifetime: Lifetime): number {
+    const timed = { ...lifetime, key, version: expiryVersion(revision, lifetime) }
+    return this.#deps.deadlines.remainingMs(timed, this.ages.times, this.#deps.quorumClock(this))
   }
 
   /**
@@ -126,7 +121,7 @@ export class KvReplica {
    */
   timeFor(metas: readonly PairMeta[], isStale: boolean): Promise<unknown> | null {
     const ttlMs = metas.reduce((longest, meta) => Math.max(longest, lifetimeOf(meta)?.ttlMs ?? 0), 0)
-    const ages = ttlMs > 0 && this.expiry?.learned(isStale)
+    const ages = ttlMs > 0 && this.ages.learned(isStale)
     const time = ttlMs > MONOTONIC_TTL_MAX_MS && this.#deps.quorumClock(this)?.sampled(isStale)
     return ages || time ? Promise.all([ages, time]) : null
   }
@@ -134,7 +129,12 @@ export class KvReplica {
   /** Refuses a valid command that should not be logged now. Apply checks locks and boundaries again. */
   admit(kind: number, body: Uint8Array): KvError | null {
     const command = commandOf(kind)
-    return command.admit(body, this.#leader) ?? this.#refuseLocked(command, body) ?? this.polls.admit(kind, body)
+    return (
+      command.admit(body, this.#leader) ??
+      this.overdue.refusal(command, body) ??
+      this.#refuseLocked(command, body) ??
+      this.polls.admit(kind, body)
+    )
   }
 
   /** A subclass of the coprocessor may have kinds of its own. */
@@ -182,7 +182,14 @@ export class KvReplica {
       }
       return v1.LeaseStates.encode({ ended }).finish()
     }
-    return skipLocked ? read() : this.whenUnlocked({ start: first.key, end: successor(first.key) }, read)
+    const answer = (): Answer =>
+      skipLocked ? read() : this.whenUnlocked({ start: first.key, end: successor(first.key) }, read)
+    // A key that has a lease itself is no lease, and asking for that one could lead in a circle.
+    const deleting = this.overdue.deleteKeys(
+      leases.map(({ key }) => key),
+      'withTtl',
+    )
+    return deleting ? deleting.then(() => (this.isClosed ? Promise.reject(outside()) : answer())) : answer()
   }
 
   close(): void {

@@ -1,13 +1,13 @@
 /** The part of kv.store that a node's replicas share: it connects them to the coordinator, the expirer and the janitor. */
-import { type Clock, type Log, PauseDetector, type Timers } from '@base-kv/base'
+import { type Clock, type Log, PauseDetector, type StoreId, type Timers } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { Range } from '@base-kv/range'
 import type { Gateway, GatewayRequest } from '@base-kv/server'
-import { keyBytes } from '@base-kv/storage'
+import { type ExpiryIndex, keyBytes } from '@base-kv/storage'
 import { Caller, retryLater } from './caller.ts'
+import { SLOT_MS } from './expiry/agenda.ts'
+import { Deadlines } from './expiry/deadlines.ts'
 import { Expirer } from './expiry/expirer.ts'
-import { SLOT_MS } from './expiry/expiry-queue.ts'
-import { ExpiryScan } from './expiry/expiry-scan.ts'
 import { QuorumClock } from './expiry/quorum-clock.ts'
 import { RenewalGrace } from './expiry/renewal-grace.ts'
 import { Janitor } from './janitor.ts'
@@ -18,15 +18,14 @@ import { LockQueues } from './locks/lock-queues.ts'
 import { lockPolicy, turnPolicy } from './locks/queue-policies.ts'
 import type { SnapshotStore } from './snapshots/snapshot-holder.ts'
 import { Snapshots } from './snapshots/snapshots.ts'
-import { overlaps } from './spans.ts'
-import { expiryVersion, type Lifetime } from './state/entry.ts'
+import { holds, overlaps } from './spans.ts'
 import { type AbortCounts, TxnCoordinator } from './txn/coordinator.ts'
 import type { Decision, TxnId } from './txn/txn-table.ts'
 import { WatchStats } from './watch/watch-stats.ts'
 
 export interface KvRuntimeOptions {
-  /** Expiry timers in memory for each of short TTLs, long TTLs and leased keys. Default 50,000. */
-  readonly timersPerClassMax?: number
+  /** The leases that are kept in memory and polled each second. Further ones take turns. Default 50,000. */
+  readonly polledLeasesMax?: number
   /** Memory of the write buffers that snapshots may keep. Default 64 MiB. */
   readonly snapshotMemoryBytesMax?: number
 }
@@ -58,6 +57,7 @@ export interface KvStats {
 /** The store that holds the replicas. Without `id` and `ranges`, it has no snapshots. */
 export interface KvRuntimeStore extends Partial<Pick<SnapshotStore, 'id' | 'ranges'>> {
   readonly epoch: { readonly epoch: string } | null
+  readonly expiryIndex: ExpiryIndex
   rangeOf(
     key: Uint8Array,
   ): (Pick<Range, 'isLeader' | 'boundary' | 'describe'> & Partial<Pick<Range, 'leader'>>) | undefined
@@ -66,7 +66,7 @@ export interface KvRuntimeStore extends Partial<Pick<SnapshotStore, 'id' | 'rang
 type HeldRange = NonNullable<ReturnType<KvRuntimeStore['rangeOf']>>
 
 /** What a node keeps about each range that it holds. */
-interface Tracked extends LedRange {
+interface Tracked extends Omit<LedRange, 'replica'> {
   isLeader: boolean
 }
 
@@ -76,12 +76,12 @@ interface Started {
   readonly caller: Caller
   readonly coordinator: TxnCoordinator
   readonly janitor: Janitor
+  readonly expirer: Expirer
 }
 
 const SWEEP_INTERVAL_MS = 1_000
 /** A longer gap between sweeps means that the process was paused, and holders had no chance to renew. */
 const PAUSED_AFTER_MS = 3_000
-const SCANS_MAX = 2
 /** Stands for the leader if the store does not name it. */
 const SELF = 'self'
 
@@ -89,6 +89,7 @@ export class KvRuntime implements KvReplicaDeps {
   readonly clock: Clock
   readonly clusterClock: Clock
   readonly timers: Timers
+  readonly deadlines: Deadlines
   readonly lockQueues: LockQueues
   readonly turnQueues: LockQueues
   /** To be passed to `kvService`. */
@@ -97,11 +98,10 @@ export class KvRuntime implements KvReplicaDeps {
   readonly snapshots: Snapshots
   isStopped = false
   readonly #log: Log
-  readonly #expirer: Expirer
-  readonly #replicas = new Map<KvReplica, ExpiryScan>()
-  readonly #scanning = new Set<ExpiryScan>()
+  readonly #polledLeasesMax: number
+  readonly #replicas = new Set<KvReplica>()
   /** Since the last sweep. */
-  readonly #closed = new Map<KvReplica, ExpiryScan>()
+  readonly #closed = new Set<KvReplica>()
   #tracked = new WeakMap<HeldRange, Tracked>()
   readonly #pauses = new PauseDetector(PAUSED_AFTER_MS)
   #started: Started | null = null
@@ -109,26 +109,46 @@ export class KvRuntime implements KvReplicaDeps {
   #cancelTick = (): void => {}
 
   constructor(options: KvRuntimeOptions, deps: KvRuntimeDeps) {
-    const { timersPerClassMax = 50_000, snapshotMemoryBytesMax = 64 * 1024 * 1024 } = options
+    const { polledLeasesMax = 50_000, snapshotMemoryBytesMax = 64 * 1024 * 1024 } = options
     const { clock, clusterClock = clock, timers, log } = deps
     this.clock = clock
     this.clusterClock = clusterClock
     this.timers = timers
     this.#log = log
-    const queueDeps = { clock: clusterClock, timers, leads: (key: string) => Boolean(this.#rangeOf(key)) }
+    const queueDeps = { clock: clusterClock, timers, leads: (key: string) => this.#leads(key) }
     this.lockQueues = new LockQueues(lockPolicy, queueDeps)
     this.turnQueues = new LockQueues(turnPolicy, queueDeps)
     this.snapshots = new Snapshots({ memoryBytesMax: snapshotMemoryBytesMax }, this)
-    this.#expirer = new Expirer(timersPerClassMax, { clock, clusterClock, rangeOf: (key) => this.#rangeOf(key) })
+    this.#polledLeasesMax = polledLeasesMax
+    this.deadlines = new Deadlines({ clock, clusterClock })
   }
 
   /** Replicas open, and may apply entries, before this is called. */
   start(gateway: Gateway, store: KvRuntimeStore): void {
-    const { clock, timers } = this
+    const { clock, timers, deadlines } = this
     const caller = new Caller(gateway, KV_STORE)
     const coordinator = new TxnCoordinator({ gateway, clock, timers })
     gateway.coordinators.set(KV_STORE, (request, reply) => void coordinator.execute(request, reply))
-    this.#started = { gateway, store, caller, coordinator, janitor: new Janitor({ clock, caller, coordinator }) }
+    const index = store.expiryIndex
+    if (!index.isComplete && !this.#replicas.values().some(({ state }) => state.mayExpire)) index.skipBuild()
+    const rangeOf = (key: string): LedRange | null => this.#ledRange(key)
+    const expirer = new Expirer(this.#polledLeasesMax, {
+      clock,
+      timers,
+      log: this.#log,
+      index,
+      caller,
+      deadlines,
+      rangeOf,
+    })
+    this.#started = {
+      gateway,
+      store,
+      caller,
+      coordinator,
+      expirer,
+      janitor: new Janitor({ clock, caller, coordinator }),
+    }
     if (store.id && store.ranges) this.snapshots.start(gateway, store as SnapshotStore)
     this.#tick(this.#started)
   }
@@ -137,74 +157,50 @@ export class KvRuntime implements KvReplicaDeps {
   stop(): void {
     this.isStopped = true
     this.#cancelTick()
+    this.expirer?.stop()
     this.lockQueues.clear()
     this.turnQueues.clear()
     this.snapshots.stop()
-    for (const replica of this.#replicas.keys()) replica.close()
+    for (const replica of this.#replicas) replica.close()
   }
 
   get epoch(): string {
     return this.#started?.store.epoch?.epoch ?? ''
   }
 
-  opened(replica: KvReplica, isFromSnapshot: boolean): void {
-    const { clock, timers } = this
-    if (isFromSnapshot) this.#expirer.queue.deleteSpan(replica.span)
-    const key = keyBytes(replica.span.start)
-    const scan = new ExpiryScan(replica, {
-      clock,
-      timers,
-      expirer: this.#expirer,
-      voters: () => this.#started?.store.rangeOf(key)?.describe().config.voters ?? [],
-      ask: (voter, answer) =>
-        this.#started?.gateway.queryAt(voter, staleQuery(key, KvQuery.counterAges), (_error, reply) =>
-          answer(reply ?? null),
-        ),
-    })
-    replica.expiry = scan
+  get expirer(): Expirer | null {
+    return this.#started?.expirer ?? null
+  }
+
+  opened(replica: KvReplica): void {
     // After a split, merge or upgrade, the same keys were in other replicas of this node.
     if (this.#started && replica.state.mayExpire) {
-      for (const [{ span }, { times }] of [...this.#closed, ...this.#replicas])
-        if (overlaps(span, replica.span)) scan.times.add(times.checkpoints, clock.monotonicMs())
+      for (const { span, ages } of [...this.#closed, ...this.#replicas])
+        if (overlaps(span, replica.span)) replica.ages.times.add(ages.times.checkpoints, this.clock.monotonicMs())
     }
-    this.#replicas.set(replica, scan)
+    this.#replicas.add(replica)
   }
 
   closed(replica: KvReplica): void {
-    const scan = this.#replicas.get(replica)
-    if (scan) this.#closed.set(replica, scan)
-    this.#replicas.delete(replica)
+    if (this.#replicas.delete(replica)) this.#closed.add(replica)
   }
 
-  lifetimeChanged(replica: KvReplica, key: string, revision: number, lifetime: Lifetime | null, valueBytes = 0): void {
-    if (!lifetime) return this.#expirer.queue.delete(key)
-    const scan = this.#replicas.get(replica)
-    scan?.track(scan.timerOf(key, revision, lifetime, valueBytes))
+  votersOf(key: string): readonly StoreId[] {
+    return this.#started?.store.rangeOf(keyBytes(key))?.describe().config.voters ?? []
   }
 
-  remainingMs(replica: KvReplica, key: string, revision: number, lifetime: Lifetime): number {
-    const version = expiryVersion(revision, lifetime)
-    const timer = replica.expiry?.timerOf(key, revision, lifetime) ?? {
-      ...lifetime,
-      key,
-      version,
-      sinceMs: this.clock.monotonicMs(),
-      valueBytes: 0,
-    }
-    return this.#expirer.remainingMs(timer, this.#track(key)?.clock)
-  }
-
-  counterAges(replica: KvReplica): Uint8Array | undefined {
-    return this.#replicas.get(replica)?.times.encode(this.clock.monotonicMs())
+  askAges(voter: StoreId, key: string, answer: (reply: Uint8Array | null) => void): void {
+    const query = staleQuery(keyBytes(key), KvQuery.counterAges)
+    this.#started?.gateway.queryAt(voter, query, (_error, reply) => answer(reply ?? null))
   }
 
   stats(): KvStats {
-    const led = [...this.#replicas.keys()].filter(({ span }) => this.#rangeOf(span.start))
+    const led = this.#ledReplicas()
     return {
       intents: led.reduce((sum, { state }) => sum + state.txns.intents.length, 0),
       committed: this.#started?.coordinator.committed ?? 0,
       aborted: this.#started?.coordinator.aborted ?? { conflict: 0, unavailable: 0, other: 0 },
-      expiryLagMs: this.#expirer.lagMs,
+      expiryLagMs: this.expirer?.lagMs ?? 0,
       lockWaiters: this.lockQueues.size,
       watches: this.watches,
       feeds: led.reduce((sum, { state }) => sum + state.feeds.size, 0),
@@ -234,49 +230,41 @@ export class KvRuntime implements KvReplicaDeps {
     const nowMs = this.clock.monotonicMs()
     if (nowMs - this.#sweptMs > SWEEP_INTERVAL_MS - SLOT_MS / 2) {
       this.#sweptMs = nowMs
-      started.janitor.sweep([...this.#replicas.keys()].filter(({ span }) => this.#rangeOf(span.start)))
+      const led = this.#ledReplicas()
+      started.janitor.sweep(led)
       this.snapshots.sweep()
-      this.#keepTime()
-      this.#startScans(started.caller)
+      this.#checkExpiry(started, led)
     }
-    this.#expirer.tick(started.caller)
-    const delayMs = this.#expirer.queue.size > 0 ? SLOT_MS : SWEEP_INTERVAL_MS
+    const untilSweepMs = this.#sweptMs + SWEEP_INTERVAL_MS - nowMs
+    const delayMs = started.expirer.tick() ? SLOT_MS : untilSweepMs
     this.#cancelTick = this.timers.after(delayMs, () => this.#tick(started))
   }
 
-  #startScans(caller: Caller): void {
-    const nowMs = this.clock.monotonicMs()
-    const due = [...this.#replicas].filter(([, scan]) => scan.dueMs <= nowMs && !this.#scanning.has(scan))
-    for (const [{ span }, scan] of due.sort(([, a], [, b]) => a.dueMs - b.dueMs)) {
-      if (this.#scanning.size >= SCANS_MAX) return
-      const range = this.#rangeOf(span.start)
-      if (!range) continue
-      this.#scanning.add(scan)
-      void scan
-        .run(caller, range)
-        .catch((thrown: unknown) =>
-          this.#log.warn('could not scan a range for expiring keys', { error: String(thrown) }),
-        )
-        .finally(() => {
-          this.#scanning.delete(scan)
-          this.#startScans(caller)
-        })
-    }
-  }
-
-  /** Every replica does this, so that any of them can take over the range's timers. */
-  #keepTime(): void {
+  #checkExpiry({ expirer, store }: Started, led: readonly KvReplica[]): void {
+    for (const { span, state } of this.#closed)
+      if (state.mayExpire && !store.rangeOf(keyBytes(span.start))) expirer.suspect(span)
     this.#closed.clear()
-    for (const scan of this.#replicas.values()) {
-      scan.checkpoint()
-      scan.learn()
-    }
+    // Every replica learns the ages of its writes, because any of them can become the leader.
+    for (const { ages } of this.#replicas) ages.learn()
+    expirer.check(led.filter(({ state }) => state.mayExpire))
+    // A waiter for a lock reads nothing until the lock is deleted.
+    for (const { overdue } of this.lockQueues.size > 0 ? led : [])
+      if (overdue.mayExist) void Promise.try(() => overdue.deleteKeys(this.lockQueues.keys)).catch(retryLater)
   }
 
-  /** null if this node follows the key's range; undefined if it has no replica of it. */
-  #rangeOf(key: string): LedRange | null | undefined {
+  #leads(key: string): boolean {
+    return this.#track(key)?.isLeader ?? false
+  }
+
+  #ledReplicas(): KvReplica[] {
+    return [...this.#replicas].filter(({ span }) => this.#leads(span.start))
+  }
+
+  /** null unless this node leads the key's range. */
+  #ledRange(key: string): LedRange | null {
     const tracked = this.#track(key)
-    return tracked && (tracked.isLeader ? tracked : null)
+    const replica = tracked?.isLeader && this.#replicas.values().find(({ span }) => holds(span, key))
+    return tracked && replica ? { replica, grace: tracked.grace, clock: tracked.clock } : null
   }
 
   /** undefined if this node has no replica of the key's range. */

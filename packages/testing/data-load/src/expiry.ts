@@ -57,4 +57,8 @@ export async function abandonLease({
   const [hasLease, hasBound] = (await client.txn({ gets: [leaseKey, bound] })).entries.map(Boolean)
   check(hasLease || clock.monotonicMs() - sentMs >= TTL_MS / clockRateMax, 'a key expired early')
   check(hasBound || !hasLease, 'a key expired before its lease')
+  if (hasLease) return
+  await sleep(random.below(TTL_MS))
+  check(!(await client.renew(lease)), 'a key that was seen as expired could be renewed')
+  check(hasBound || !(await client.get(bound)), 'a key that was seen as expired has returned')
 }

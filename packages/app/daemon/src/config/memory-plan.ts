@@ -26,7 +26,8 @@ export interface MemoryPlan {
   readonly unreadBytes: number
   /** Requests that are being received, for each of gRPC and HTTP. */
   readonly requestBytes: number
-  readonly expiryTimersPerClass: number
+  /** The leases that are kept in memory to be polled. */
+  readonly polledLeases: number
   /** The write buffers that read snapshots keep. */
   readonly snapshotBytes: number
 }
@@ -47,7 +48,7 @@ export function memoryPlan(limitBytes: number): MemoryPlan {
     unreadBytes,
     requestBytes: 2 * unreadBytes,
     snapshotBytes: Math.floor((64 * 1024 * 1024 * storageBytes) / DEFAULT_MEMORY_BYTES),
-    expiryTimersPerClass: Math.floor((50_000 * storageBytes) / DEFAULT_MEMORY_BYTES),
+    polledLeases: Math.floor((50_000 * storageBytes) / DEFAULT_MEMORY_BYTES),
   }
 }
 

@@ -89,7 +89,7 @@ export function createCore(node: NodeContext, cluster: () => ClusterHooks | null
   stopSteps.add('clock samples', () => clusterClock.close())
   stopSteps.add('links to peers', () => peers.close())
   const kv = new KvRuntime(
-    plan ? { timersPerClassMax: plan.expiryTimersPerClass, snapshotMemoryBytesMax: plan.snapshotBytes } : {},
+    plan ? { polledLeasesMax: plan.polledLeases, snapshotMemoryBytesMax: plan.snapshotBytes } : {},
     {
       clock: realClock,
       clusterClock,

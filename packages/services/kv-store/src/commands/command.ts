@@ -37,7 +37,7 @@ export interface Command {
   reads(body: Uint8Array): number
   /** The keys that `apply` may read, so that they can be loaded first. Absent if there are none. */
   readKeys?(body: Uint8Array): readonly Key[]
-  /** The keys that it may delete. `apply` reads those that are watched. */
+  /** The keys that it may delete or give a lifetime. `apply` reads them if they are watched or may be in the expiry index. */
   deletedKeys?(body: Uint8Array): readonly string[]
   /** The body to log, with what only the leader knows. */
   complete(body: Uint8Array, leader: Leader): Uint8Array

@@ -46,7 +46,7 @@ export const lifetimeCommands: readonly Command[] = [
       // An entry that was logged below this level can have the field, which then had no effect.
       const ttlMs = (state.level >= replayLevels.renewWithTtl && request.ttlMs) || oldTtlMs
       const lifetime = { ttlMs, deadlineMs: leaderTime(body) + ttlMs, renewedAt: state.advance(), lease: null }
-      state.store(pairs, key, entry.value, revision, lifetime)
+      state.store(pairs, key, entry.value, revision, lifetime, entry)
       return v1.RenewReply.encode({ alive: true, ttlMs }).finish()
     },
   },
@@ -65,8 +65,9 @@ export const lifetimeCommands: readonly Command[] = [
       if (refusal) return refusal
       let count = 0
       for (const { key, revision } of keys.slice(0, handled)) {
-        if (readEntry(pairs, key)?.revision !== revision) continue
-        state.delete(pairs, key, state.advance())
+        const entry = readEntry(pairs, key)
+        if (entry?.revision !== revision) continue
+        state.delete(pairs, key, state.advance(), false, entry)
         count++
       }
       return v1.RemoveReply.encode({ count, handled }).finish()
@@ -88,7 +89,7 @@ export const lifetimeCommands: readonly Command[] = [
       for (const { key, revision: version } of keys) {
         const entry = refuseWrite(range, key) ? undefined : readEntry(pairs, key)
         if (!entry || expiryVersion(entry.revision, lifetimeOf(entry)) !== version) continue
-        state.delete(pairs, key, state.advance(), true)
+        state.delete(pairs, key, state.advance(), true, entry)
       }
       return v1.RemoveReply.encode({ handled: writablePrefix(range, keys) }).finish()
     },

@@ -1,173 +1,166 @@
-/** Decides when keys have expired, and has the ranges that this node leads delete them through the log. */
-import type { Clock } from '@base-kv/base'
-import { v1 } from '@base-kv/protocol'
-import { byRange, type Caller, retryLater } from '../caller.ts'
-import { KvCommand } from '../kv-commands.ts'
+/**
+ * Expiry on one node. A key ends when its range's leader deletes it through the log, so it can never return. The sweeper
+ * normally does that at once. While the sweeper is behind, each request first deletes the overdue keys that it reads.
+ */
+import { type Clock, KvError, type Log, type Timers } from '@base-kv/base'
+import { type ExpiryEntry, type ExpiryIndex, leaseLane } from '@base-kv/storage'
+import type { Caller } from '../caller.ts'
+import type { KvReplica } from '../kv-replica.ts'
 import type { LedRange } from '../led-range.ts'
-import { keyAtToWire } from '../state/entry.ts'
-import { ExpiryQueue, SLOT_MS, type Timer } from './expiry-queue.ts'
-import { endedLeases, leaseName } from './leases.ts'
-import { MONOTONIC_TTL_MAX_MS, type QuorumClock } from './quorum-clock.ts'
+import type { Span } from '../spans.ts'
+import type { KeyAt } from '../state/entry.ts'
+import { type Deadlines, RECHECK_MS } from './deadlines.ts'
+import { ExpireCommands } from './expire-commands.ts'
+import { IndexUpkeep } from './index-upkeep.ts'
+import { LeasePolls } from './lease-polls.ts'
+import { endedLeases, pollLeases } from './leases.ts'
+import { MONOTONIC_TTL_MAX_MS } from './quorum-clock.ts'
+import { Sweeper } from './sweeper.ts'
 
-/** How often leases are polled, and overdue keys are examined again. */
-const RECHECK_MS = 1_000
-const TIMERS_PER_TICK = 8192
-const KEYS_PER_COMMAND = 128
-/** Every replica reads the values that a command deletes, while the range's other writes wait. */
-const BYTES_PER_COMMAND = 4 * 1024 * 1024
-/** Overdue keys that wait for their locks at once. Further ones are examined again. */
-const AWAITED_MAX = 256
+const BEHIND_AFTER_MS = 500
+/** A node that leads no range polls only to forget the leases that have ended. */
+const FOLLOWER_POLL_MS = 60_000
 
 export interface ExpirerDeps {
   readonly clock: Clock
-  /** Estimates the voters' time without asking them. It never decides that a key has expired. */
-  readonly clusterClock: Clock
-  /** null if this node follows the key's range; undefined if it has no replica of it. */
-  rangeOf(key: string): LedRange | null | undefined
+  readonly timers: Timers
+  readonly log: Log
+  readonly index: ExpiryIndex
+  readonly caller: Caller
+  readonly deadlines: Deadlines
+  /** null unless this node leads the key's range. */
+  rangeOf(key: string): LedRange | null
 }
+
+/** Finds the keys that a snapshot must leave out. It takes the expiring keys of a page, with their revisions. */
+export type FindEnded = (keys: readonly (ExpiryEntry & KeyAt)[]) => Promise<ReadonlySet<string>>
 
 export class Expirer {
-  readonly queue: ExpiryQueue
   readonly #deps: ExpirerDeps
-  readonly #inFlight = new Set<Timer>()
-  readonly #awaited = new Set<string>()
-  /** The largest lag in each of the last two periods. An overdue key is examined in every period. */
-  #lags: { readonly untilMs: number; lagMs: number }[] = []
+  readonly #commands: ExpireCommands
+  readonly #sweeper: Sweeper
+  readonly #leases: LeasePolls
+  readonly #upkeep: IndexUpkeep
+  /** The replicas that this node led at the last check, each with its `WriteAges.updates` of that time. */
+  #led = new Map<KvReplica, number>()
+  #polledMs = Number.NEGATIVE_INFINITY
+  #behindFromMs = Number.NEGATIVE_INFINITY
+  #isStopped = false
 
-  constructor(timersPerClassMax: number, deps: ExpirerDeps) {
+  /** @param leasesMax how many leases are polled each second */
+  constructor(leasesMax: number, deps: ExpirerDeps) {
+    const { index, caller } = deps
     this.#deps = deps
-    this.queue = new ExpiryQueue(timersPerClassMax, deps.clock.monotonicMs())
+    this.#commands = new ExpireCommands(caller)
+    this.#sweeper = new Sweeper({ ...deps, commands: this.#commands, readFailed: this.#readFailed })
+    this.#leases = new LeasePolls(leasesMax, { index, caller, ended: (lane) => this.#sweeper.leaseEnded(lane) })
+    this.#upkeep = new IndexUpkeep({ ...deps, isStopped: () => this.#isStopped })
+    index.onAdded = (entry, isNew) => (entry.lease ? this.#leases.added(entry) : this.#sweeper.added(entry, isNew))
+    this.#sweeper.examineAgain()
   }
 
-  /** When to examine a timer first, in monotonic time. Wall clocks are only hints here, so the later one counts. */
-  firstCheckMs({ lease, sinceMs, ttlMs, deadlineMs }: Timer): number {
-    const { clock, clusterClock } = this.#deps
-    if (lease) return nextRecheckMs(clock.monotonicMs())
-    if (ttlMs <= MONOTONIC_TTL_MAX_MS) return sinceMs + ttlMs
-    return Math.min(sinceMs + ttlMs, clock.monotonicMs() + deadlineMs - Math.max(clock.wallMs(), clusterClock.wallMs()))
-  }
-
-  /**
-   * Queues a timer. A distant `checkMs` is computed again every minute, because clocks change.
-   * @returns false if there is no room
-   */
-  schedule(timer: Timer, checkMs: number): boolean {
-    return this.queue.set(timer, Math.min(checkMs, this.#deps.clock.monotonicMs() + MONOTONIC_TTL_MAX_MS))
-  }
-
-  /**
-   * The time until a TTL ends, by the clocks that will end it.
-   * @param voters the clock of the key's range
-   */
-  remainingMs({ sinceMs, ttlMs, deadlineMs }: Timer, voters: QuorumClock | undefined): number {
-    const { clock, clusterClock } = this.#deps
-    const leftMs = sinceMs + ttlMs - clock.monotonicMs()
-    if (ttlMs <= MONOTONIC_TTL_MAX_MS) return leftMs
-    const sample = voters?.now() ?? voters?.extrapolate()
-    return Math.min(leftMs, deadlineMs - (sample?.passedMs ?? clusterClock.wallMs()))
-  }
-
-  tick(caller: Caller): void {
-    const nowMs = this.#deps.clock.monotonicMs()
-    const due = new Map<LedRange, Timer[]>()
-    for (const timer of this.queue.due(nowMs, TIMERS_PER_TICK)) {
-      const range = this.#deps.rangeOf(timer.key)
-      if (range === undefined) {
-        this.queue.delete(timer.key)
-        continue
-      }
-      const earlyMs = timer.lease ? 0 : this.firstCheckMs(timer) - nowMs
-      const leftMs = earlyMs > SLOT_MS ? earlyMs : range ? this.#leftMs(range, timer) : 0
-      this.schedule(timer, leftMs > 0 ? nowMs + leftMs : nextRecheckMs(nowMs))
-      if (!range || leftMs > 0 || this.#inFlight.has(timer)) continue
-      if (!due.get(range)?.push(timer)) due.set(range, [timer])
-    }
-    for (const [range, timers] of due) void this.expire(caller, range, timers)
-  }
-
-  /** Deletes those of one range's keys whose TTL or lease has ended. An unreachable lease counts as alive. */
-  async expire(caller: Caller, range: LedRange, timers: readonly Timer[]): Promise<void> {
-    const timedOut = timers.filter((timer) => !timer.lease && this.#leftMs(range, timer) <= 0)
-    const leased = timers.filter(({ lease }) => lease)
-    await Promise.all([
-      this.#whileInFlight(timedOut, () => this.#propose(caller, [...timedOut])),
-      ...byRange(caller, leased, ({ lease }) => lease?.key ?? '').map((group) =>
-        this.#whileInFlight(group, () => this.#expireLeased(caller, group)),
-      ),
-    ])
-  }
-
-  /** How long the most overdue key of the ranges that this node leads has outlived its TTL. */
   get lagMs(): number {
+    return this.#sweeper.lagMs
+  }
+
+  /** Whether keys may be overdue that the sweeper is not about to delete. */
+  get isBehind(): boolean {
+    return this.#deps.clock.monotonicMs() >= this.#behindFromMs
+  }
+
+  /**
+   * Call it about once a second.
+   * @param led the replicas with expiring keys that this node leads
+   */
+  check(led: readonly KvReplica[]): void {
     const nowMs = this.#deps.clock.monotonicMs()
-    return Math.max(0, ...this.#lags.map(({ untilMs, lagMs }) => (untilMs + RECHECK_MS > nowMs ? lagMs : 0)))
+    this.#sweeper.leads = led.length > 0
+    if (led.some((replica) => this.#led.get(replica) !== replica.ages.updates)) {
+      this.#sweeper.examineAgain()
+      this.#leases.readAgain()
+    }
+    this.#led = new Map(led.map((replica) => [replica, replica.ages.updates]))
+    if (led.length > 0 || nowMs >= this.#polledMs + FOLLOWER_POLL_MS) {
+      this.#polledMs = nowMs
+      this.#leases.round().catch(this.#readFailed)
+    }
+    this.#upkeep.run().catch(this.#readFailed)
   }
 
-  async #whileInFlight(timers: readonly Timer[], work: () => Promise<void>): Promise<void> {
-    for (const timer of timers) this.#inFlight.add(timer)
-    await work().catch(retryLater)
-    for (const timer of timers) this.#inFlight.delete(timer)
+  /** @returns whether the next tick should come after one slot, instead of a second */
+  tick(): boolean {
+    const { clock, index } = this.#deps
+    this.#sweeper.tick()
+    const isBehind = !index.isComplete || !this.#leases.isComplete || this.#sweeper.lagMs > BEHIND_AFTER_MS
+    // If the next tick is late, the process was paused.
+    this.#behindFromMs = clock.monotonicMs() + (isBehind ? 0 : RECHECK_MS + BEHIND_AFTER_MS)
+    return this.#sweeper.hasWorkWithin(RECHECK_MS)
   }
 
-  async #expireLeased(caller: Caller, timers: readonly Timer[]): Promise<void> {
-    const leases = timers.flatMap(({ lease }) => lease ?? [])
-    const ended = new Set((await endedLeases(caller, leases, true)).map(leaseName))
-    await this.#propose(
-      caller,
-      timers.filter(({ lease }) => lease && ended.has(leaseName(lease))),
+  /** See `IndexUpkeep.suspect`. */
+  suspect(span: Span): void {
+    this.#upkeep.suspect(span)
+  }
+
+  stop(): void {
+    this.#isStopped = true
+    this.#sweeper.stop()
+  }
+
+  /**
+   * Deletes those of one range's keys that are overdue. A key that a transaction has locked lives until that has ended.
+   * @returns null if there are none; otherwise a promise that can reject with TryLater
+   */
+  deleteOverdue(entries: readonly ExpiryEntry[]): Promise<void> | null {
+    const { deadlines, rangeOf } = this.#deps
+    const range = entries[0] && rangeOf(entries[0].key)
+    if (!range) return null
+    const suspects = entries.filter((one) => one.lease || deadlines.likelyLeftMs(one, range.replica.ages.times) <= 0)
+    return suspects.length > 0 ? this.#deleteOverdue(suspects, range).catch(notDeleted) : null
+  }
+
+  /** For a snapshot of a range at this moment. null if it need not leave out any key. */
+  endedNow(replica: KvReplica): FindEnded | null {
+    const { caller, deadlines, rangeOf } = this.#deps
+    const range = this.isBehind && replica.state.mayExpire && rangeOf(replica.span.start)
+    if (!range) return null
+    const wasOverdue = deadlines.overdueNow(range)
+    const endedLanes = this.#sweeper.busyLanes
+    return async (keys) => {
+      const overdue = keys.filter((one) => (one.lease ? endedLanes.has(one.lane) : wasOverdue(one)))
+      await this.#commands.delete(overdue).catch(notDeleted)
+      // A later leader may have let a holder renew. `endedLeases` tells for any key with a TTL whether it is gone.
+      const gone = await endedLeases(caller, overdue)
+      return new Set(gone.map(({ key }) => key))
+    }
+  }
+
+  async #deleteOverdue(suspects: readonly ExpiryEntry[], { clock }: LedRange): Promise<void> {
+    const { caller, deadlines, rangeOf } = this.#deps
+    if (suspects.some(({ ttlMs }) => ttlMs > MONOTONIC_TTL_MAX_MS)) await clock.sampled()
+    const ended = new Set<string>()
+    const leases = suspects.flatMap(({ lease }) => lease ?? [])
+    await pollLeases(caller, leases, (_, found) => found.forEach((lease) => ended.add(leaseLane(lease))))
+    const range = rangeOf(suspects[0]?.key ?? '')
+    if (!range) return
+    const overdue = suspects.filter((one) =>
+      one.lease ? ended.has(one.lane) : deadlines.judge(one, range).keepMs === 0,
     )
+    const { locked = [], free = [] } = Object.groupBy(overdue, ({ key }) =>
+      range.replica.state.txns.blocksWrite(key) ? 'locked' : 'free',
+    )
+    for (const entry of locked) void this.#commands.deleteWhenUnlocked(entry)
+    await this.#commands.delete(free)
   }
 
-  #leftMs(range: LedRange, { lease, sinceMs, ttlMs, deadlineMs }: Timer): number {
-    if (lease) return 0
-    const nowMs = this.#deps.clock.monotonicMs()
-    let leftMs = sinceMs + ttlMs - nowMs
-    if (leftMs > 0 && ttlMs > MONOTONIC_TTL_MAX_MS) {
-      const time = range.clock.now()
-      leftMs = Math.min(leftMs, time ? deadlineMs - time.passedMs : RECHECK_MS)
-    }
-    if (leftMs > 0) return leftMs
-    this.#recordLag(-leftMs, nowMs)
-    return Math.min(range.grace.leftMs(nowMs + leftMs, ttlMs), RECHECK_MS)
-  }
-
-  #recordLag(lagMs: number, nowMs: number): void {
-    const last = this.#lags.at(-1)
-    if (last && last.untilMs > nowMs) last.lagMs = Math.max(last.lagMs, lagMs)
-    else this.#lags = [...this.#lags.slice(-1), { untilMs: nowMs + RECHECK_MS, lagMs }]
-  }
-
-  async #propose(caller: Caller, timers: Timer[]): Promise<void> {
-    for (let first = timers[0]; first; first = timers[0]) {
-      const batch = timers.splice(0, commandLength(timers))
-      const keys = batch.map(({ key, version }) => keyAtToWire({ key, revision: version }))
-      const reply = await caller.write(first.key, KvCommand.expire, v1.RemoveRequest.encode({ keys }).finish())
-      const { handled } = v1.RemoveReply.decode(reply)
-      for (const [index, timer] of batch.entries()) {
-        const isQueued = this.queue.get(timer.key) === timer
-        if (index < handled && isQueued) this.queue.delete(timer.key)
-        // The command skipped the key at `handled`, and each later one that still has its timer.
-        else if (batch.length > 1 && (index === handled || isQueued)) void this.#expireLocked(caller, timer)
-      }
-    }
-  }
-
-  /** An expire command with one key waits for its locks like any write, so that transactions cannot starve it. */
-  async #expireLocked(caller: Caller, timer: Timer): Promise<void> {
-    if (this.#awaited.size >= AWAITED_MAX || this.#awaited.has(timer.key)) return
-    this.#awaited.add(timer.key)
-    await this.#propose(caller, [timer]).catch(retryLater)
-    this.#awaited.delete(timer.key)
+  readonly #readFailed = (thrown: unknown): void => {
+    // Storage may close while a page is being read.
+    if (!this.#isStopped) this.#deps.log.warn('could not read the expiry index', { error: String(thrown) })
   }
 }
 
-/** How many of the first timers one command takes. */
-function commandLength(timers: readonly Timer[]): number {
-  let length = 0
-  for (let bytes = 0; length < KEYS_PER_COMMAND && bytes < BYTES_PER_COMMAND; length++)
-    bytes += timers[length]?.valueBytes ?? 0
-  return length
+/** The request that needed the deletes has changed nothing itself. */
+function notDeleted(thrown: unknown): never {
+  if (!(thrown instanceof KvError)) throw thrown
+  throw new KvError('TryLater', `expired keys could not be deleted first: ${thrown.message}`, { hint: 'retry' })
 }
-
-/** Aligned, so that the keys of one lease are examined together. */
-const nextRecheckMs = (nowMs: number): number => (Math.floor(nowMs / RECHECK_MS) + 1) * RECHECK_MS

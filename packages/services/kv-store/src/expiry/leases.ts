@@ -1,6 +1,6 @@
 /** Asks the ranges that hold leases whether they have ended. An ended lease never returns, because revisions only rise. */
 import { v1 } from '@base-kv/protocol'
-import type { Caller } from '../caller.ts'
+import { byRange, type Caller, retryLater } from '../caller.ts'
 import { KvQuery } from '../kv-commands.ts'
 import { byKey } from '../spans.ts'
 import { type KeyAt, keyAtToWire } from '../state/entry.ts'
@@ -8,7 +8,7 @@ import { type KeyAt, keyAtToWire } from '../state/entry.ts'
 const LEASES_PER_QUERY = 1024
 const REPEATED_WAIT_MS = 100
 
-export const leaseName = ({ key, revision }: KeyAt): string => `${revision}:${key}`
+const leaseName = ({ key, revision }: KeyAt): string => `${revision}:${key}`
 
 /**
  * Asks one range after another; see `byRange`.
@@ -27,4 +27,17 @@ export async function endedLeases(caller: Caller, leases: readonly KeyAt[], isRe
     found.push(...rest.splice(0, ended.length).filter((_, index) => ended[index]))
   }
   return found
+}
+
+/** Asks all ranges at once, and calls `answered` for each. An unreachable lease counts as alive. */
+export async function pollLeases(
+  caller: Caller,
+  leases: readonly KeyAt[],
+  answered: (asked: readonly KeyAt[], ended: readonly KeyAt[]) => void,
+): Promise<void> {
+  await Promise.all(
+    byRange(caller, leases, ({ key }) => key).map(async (asked) =>
+      answered(asked, (await endedLeases(caller, asked, true).catch(retryLater)) ?? []),
+    ),
+  )
 }

@@ -1,9 +1,9 @@
 /** Wall-clock time as a majority of a range's voters see it, so that one wrong clock cannot end a TTL early. */
-import type { Clock, StoreId, Timers } from '@base-kv/base'
+import { type Clock, limits, type StoreId, type Timers } from '@base-kv/base'
 import { VoterWait } from './voter-wait.ts'
 
 /** TTLs up to this length are measured only by monotonic clocks, and start again if all replicas restart together. */
-export const MONOTONIC_TTL_MAX_MS = 60_000
+export const MONOTONIC_TTL_MAX_MS: number = limits.monotonicTtlMaxMs
 
 const SAMPLE_VALID_MS = 5_000
 const SAMPLE_TIMEOUT_MS = 300

@@ -3,7 +3,8 @@
  * and from other replicas, so that a restart or a snapshot does not start short TTLs again.
  */
 import { v1 } from '@base-kv/protocol'
-import { clip, holds, type Mark, type Span, spanId, toBoundary, toSpan } from '../spans.ts'
+import { clip, firstIndex, holds, type Mark, type Span, spanId, toBoundary, toSpan } from '../spans.ts'
+import { SLOT_MS } from './agenda.ts'
 import { MONOTONIC_TTL_MAX_MS } from './quorum-clock.ts'
 
 /** Every write and renewal in the span up to `counter` was requested before `atMs`. */
@@ -11,67 +12,86 @@ export interface Checkpoint extends Mark {
   readonly atMs: number
 }
 
-/** One per second of the longest such TTL, for several spans. */
-const CHECKPOINTS_MAX = 256
+/** Other replicas get one checkpoint for each such period. */
+const SHARED_PERIOD_MS = 1_000
 
 export class WriteTimes {
   readonly #span: Span
-  /** Oldest first. */
-  #checkpoints: Checkpoint[] = []
-  #counterMax = 0
-  #recorded = 0
+  /** For the replica's own span. Invariant: in each of these lists, both counters and times rise. */
+  #own: Checkpoint[] = []
+  /** For parts of that span, from before a merge, by `spanId`. */
+  #parts = new Map<string, readonly Checkpoint[]>()
 
   constructor(span: Span) {
     this.#span = span
   }
 
   get checkpoints(): readonly Checkpoint[] {
-    return this.#checkpoints
+    return [this.#own, ...this.#parts.values()].flat()
   }
 
-  /** Notes the replica's own counter. */
+  /** The present knowledge, which later calls do not change. */
+  copy(): WriteTimes {
+    const copy = new WriteTimes(this.#span)
+    copy.#own = [...this.#own]
+    copy.#parts = new Map(this.#parts)
+    return copy
+  }
+
+  /** Notes the replica's own counter. The writes of one slot share a checkpoint. */
   record(counter: number, nowMs: number): void {
-    if (counter === this.#recorded) return
-    this.#recorded = counter
-    this.add([{ ...this.#span, counter, atMs: nowMs }], nowMs)
+    const own = this.#own
+    const last = own.at(-1)
+    if (last && last.counter >= counter) return
+    if (last && Math.ceil(last.atMs / SLOT_MS) === Math.ceil(nowMs / SLOT_MS)) own.pop()
+    own.push({ start: this.#span.start, end: this.#span.end, counter, atMs: nowMs })
+    while (isOld(own[1], nowMs)) own.shift()
+    if (this.#parts.size === 0 || !isOld(own[0], nowMs)) return
+    for (const [id, part] of this.#parts)
+      if ((part.at(-1)?.counter ?? 0) <= (own[0]?.counter ?? 0)) this.#parts.delete(id)
   }
 
   add(checkpoints: readonly Checkpoint[], nowMs: number): void {
-    const all = [...this.#checkpoints, ...clip(checkpoints, this.#span)].sort((a, b) => a.atMs - b.atMs)
-    const kept: Checkpoint[] = []
-    const latest = new Map<string, Checkpoint>()
+    const all = [...this.checkpoints, ...clip(checkpoints, this.#span)].sort((a, b) => a.atMs - b.atMs)
+    const lists = new Map<string, Checkpoint[]>()
     for (const checkpoint of all) {
-      const id = spanId(checkpoint)
-      const earlier = latest.get(id)
-      if (earlier && earlier.counter >= checkpoint.counter) continue
-      // Beyond the longest TTL that depends on them, ages make no difference.
-      if (earlier && nowMs - checkpoint.atMs > MONOTONIC_TTL_MAX_MS) kept.splice(kept.indexOf(earlier), 1)
-      latest.set(id, checkpoint)
-      kept.push(checkpoint)
-      this.#counterMax = Math.max(this.#counterMax, checkpoint.counter)
+      const list = lists.getOrInsert(spanId(checkpoint), [])
+      if ((list.at(-1)?.counter ?? 0) >= checkpoint.counter) continue
+      if (isOld(checkpoint, nowMs)) list.pop()
+      list.push(checkpoint)
     }
-    this.#checkpoints = kept.slice(-CHECKPOINTS_MAX)
+    this.#own = lists.get(spanId(this.#span)) ?? []
+    lists.delete(spanId(this.#span))
+    this.#parts = lists
   }
 
   /** The earliest time by which this expiry version of the key is known to have been requested. */
   sinceMs(key: string, version: number, nowMs: number): number {
-    if (version > this.#counterMax) return nowMs
-    return requestedBy(this.#checkpoints, key, version) ?? nowMs
+    let sinceMs = requestedBy(this.#own, version) ?? nowMs
+    for (const part of this.#parts.values())
+      if (part[0] && holds(part[0], key)) sinceMs = Math.min(sinceMs, requestedBy(part, version) ?? nowMs)
+    return sinceMs
   }
 
   encode(nowMs: number): Uint8Array {
-    const checkpoints = this.#checkpoints.map((one) => ({
-      span: toBoundary(one),
-      counter: one.counter,
-      ageMs: Math.floor(Math.min(nowMs - one.atMs, 2 * MONOTONIC_TTL_MAX_MS)),
-    }))
+    const periodOf = ({ atMs }: Checkpoint): number => Math.floor(atMs / SHARED_PERIOD_MS)
+    const checkpoints = [this.#own, ...this.#parts.values()]
+      .flatMap((list) => [...new Map(list.map((one) => [periodOf(one), one])).values()])
+      .map((one) => ({
+        span: toBoundary(one),
+        counter: one.counter,
+        ageMs: Math.floor(Math.min(nowMs - one.atMs, 2 * MONOTONIC_TTL_MAX_MS)),
+      }))
     return v1.CounterAges.encode({ checkpoints }).finish()
   }
 }
 
-/** As `WriteTimes.sinceMs`; undefined if the version is later than all checkpoints. */
-export const requestedBy = (checkpoints: readonly Checkpoint[], key: string, version: number): number | undefined =>
-  checkpoints.find((one) => one.counter >= version && holds(one, key))?.atMs
+/** Beyond the longest TTL that depends on them, ages make no difference. */
+const isOld = (checkpoint: Checkpoint | undefined, nowMs: number): boolean =>
+  checkpoint !== undefined && nowMs - checkpoint.atMs > MONOTONIC_TTL_MAX_MS
+
+const requestedBy = (list: readonly Checkpoint[], version: number): number | undefined =>
+  list[firstIndex(list, ({ counter }) => counter >= version)]?.atMs
 
 /** The time in transit makes the checkpoints later, which is safe. */
 export const decodeCheckpoints = (bytes: Uint8Array, nowMs: number): Checkpoint[] =>

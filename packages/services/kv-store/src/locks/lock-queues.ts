@@ -85,6 +85,11 @@ export class LockQueues {
     return this.#size
   }
 
+  /** The keys that have a queue. */
+  get keys(): readonly string[] {
+    return [...this.#queues.keys()]
+  }
+
   hasWaiters(key: string): boolean {
     return (this.#queues.get(key)?.waiters.length ?? 0) > 0
   }

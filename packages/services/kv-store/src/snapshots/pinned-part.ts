@@ -3,7 +3,9 @@ import { type Clock, limits } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { DetachedRecords } from '@base-kv/range'
 import { keyBytes, type Values, type Pair, type PairMeta, type RangeView } from '@base-kv/storage'
-import { type Checkpoint, requestedBy } from '../expiry/write-times.ts'
+import type { FindEnded } from '../expiry/expirer.ts'
+import { expiring } from '../expiry/overdue-keys.ts'
+import type { WriteTimes } from '../expiry/write-times.ts'
 import type { KvReplica, KvReplicaDeps } from '../kv-replica.ts'
 import { clip, compareText, firstIndex, holds, type Span, successor, toBoundary, toKey, toSpan } from '../spans.ts'
 import { describeMeta, expiryVersion, FIRST_META } from '../state/entry.ts'
@@ -13,7 +15,7 @@ import { type Decision, type Intent, txnName } from '../txn/txn-table.ts'
 import { writtenKeys } from '../txn/txn.ts'
 import type { Answer } from '../waiters.ts'
 
-export interface PinnedPartDeps extends Pick<KvReplicaDeps, 'remainingMs' | 'clusterClock'> {
+export interface PinnedPartDeps extends Pick<KvReplicaDeps, 'expirer' | 'clusterClock'> {
   readonly clock: Clock
 }
 
@@ -34,8 +36,10 @@ export class PinnedPart {
   readonly #deps: PinnedPartDeps
   readonly #pinnedMs: number
   readonly #pinnedWallMs: number
-  /** The replica forgets the age of a write after a minute, and a key's timer when the key changes. */
-  #checkpoints: readonly Checkpoint[]
+  /** The replica forgets the age of a write after a minute. */
+  #times: WriteTimes | undefined
+  /** null unless expiry was behind at the snapshot's instant. */
+  readonly #findEnded: FindEnded | null
   /** Sorted by key. */
   #changes: readonly Change[] = []
 
@@ -49,10 +53,11 @@ export class PinnedPart {
     this.#deps = deps
     this.#pinnedMs = deps.clock.monotonicMs()
     this.#pinnedWallMs = deps.clusterClock.wallMs()
-    const expiry = replica?.expiry
-    this.#checkpoints = expiry?.times?.checkpoints ?? []
-    if (replica?.state.mayExpire)
-      void expiry?.learned(true)?.then(() => (this.#checkpoints = expiry.times?.checkpoints ?? []))
+    this.#findEnded = (replica && deps.expirer?.endedNow(replica)) ?? null
+    if (!replica?.state.mayExpire) return
+    const { ages } = replica
+    this.#times = ages.times.copy()
+    void ages.learned(true)?.then(() => (this.#times = ages.times.copy()))
   }
 
   /** Includes the intents of these transactions, by name, and drops the others. */
@@ -60,6 +65,7 @@ export class PinnedPart {
     const changes: Change[] = []
     const pairs: PairWriter = {
       get: () => undefined,
+      unindex() {},
       put: (key, value, meta = FIRST_META) => void changes.push([toKey(keyBytes(key)), [keyBytes(key), value, meta]]),
       delete: (key) => void changes.push([toKey(keyBytes(key)), null]),
     }
@@ -78,7 +84,9 @@ export class PinnedPart {
   page(request: v1.ScanRequest): Answer {
     const asked = toSpan(request)
     const isOneKey = asked.end === successor(asked.start) && holds(this.span, asked.start)
-    return isOneKey && !request.metadata ? this.#onlyKey(asked, request.keysOnly) : this.#scan(request, asked)
+    return isOneKey && !request.metadata && !this.#findEnded
+      ? this.#onlyKey(asked, request.keysOnly)
+      : this.#scan(request, asked)
   }
 
   async #scan(request: v1.ScanRequest, asked: Span): Promise<Uint8Array> {
@@ -89,7 +97,9 @@ export class PinnedPart {
     const stored = await iterator.next()
     const last = stored.at(-1)?.[0]
     const read = !last ? span : reverse ? { ...span, start: toKey(last) } : { ...span, end: successor(toKey(last)) }
-    const pairs = this.#overlay(stored, read, reverse).slice(0, pagePairs)
+    const ended = await this.#findEnded?.(expiring(stored))
+    const alive = ended?.size ? stored.filter(([key]) => !ended.has(toKey(key))) : stored
+    const pairs = this.#overlay(alive, read, reverse).slice(0, pagePairs)
     if (pairs.length === 0) {
       const next = reverse ? read.start : read.end
       return v1.ScanPage.encode(next === (reverse ? asked.start : asked.end) ? {} : { next: keyBytes(next) }).finish()
@@ -140,9 +150,9 @@ export class PinnedPart {
     const deps = this.#deps
     const ageMs = deps.clock.monotonicMs() - this.#pinnedMs
     return describeMeta(meta, (lifetime) => {
-      const sinceMs = requestedBy(this.#checkpoints, toKey(key), expiryVersion(meta.revision, lifetime))
+      const sinceMs = this.#times?.sinceMs(toKey(key), expiryVersion(meta.revision, lifetime), this.#pinnedMs)
       const atMostMs = Math.min(
-        deps.remainingMs(replica, toKey(key), meta.revision, lifetime) + ageMs,
+        replica.remainingMs(toKey(key), meta.revision, lifetime) + ageMs,
         (sinceMs ?? this.#pinnedMs) + lifetime.ttlMs - this.#pinnedMs,
       )
       // The stored deadline is more exact, unless a clock was wrong.

@@ -6,8 +6,9 @@
  */
 import { v1 } from '@base-kv/protocol'
 import type { RangeWriter, ServiceRecords } from '@base-kv/range'
+import type { StoredValue } from '@base-kv/storage'
 import { EMPTY } from '../kv-commands.ts'
-import { END, type Span } from '../spans.ts'
+import { END, type Span, successor } from '../spans.ts'
 import { TxnTable } from '../txn/txn-table.ts'
 import { Feeds } from '../watch/feeds.ts'
 import { History, type HistoryEvent } from '../watch/history.ts'
@@ -21,8 +22,10 @@ export interface KvStateDeps {
   floor(): number
   /** The range's feature level. */
   level(): number
-  /** A key was written, renewed or deleted in a range that may hold expiring keys. */
-  lifetimeChanged(key: string, revision: number, lifetime: Lifetime | null, valueBytes: number): void
+  /** A key with a TTL was written or renewed. */
+  ttlStarted(): void
+  /** Keys of this span were deleted without leaving the expiry index. */
+  deletedUnread(span: Span): void
   recorded(event: HistoryEvent): void
   /** A key was put or deleted. */
   written(key: string, exists: boolean): void
@@ -32,12 +35,13 @@ const DETACHED: KvStateDeps = {
   span: { start: '', end: END },
   floor: () => 0,
   level: () => 2,
-  lifetimeChanged() {},
+  ttlStarted() {},
+  deletedUnread() {},
   recorded() {},
   written() {},
 }
 
-export type PairWriter = Pick<RangeWriter, 'get' | 'put' | 'delete'>
+export type PairWriter = Pick<RangeWriter, 'get' | 'put' | 'delete' | 'unindex'>
 
 export class KvState {
   readonly txns: TxnTable
@@ -90,18 +94,35 @@ export class KvState {
     if (this.feeds.watches(key)) this.#record(key, Buffer.from(value), revision, false)
   }
 
-  /** Writes a pair without an event. */
-  store(pairs: PairWriter, key: string, value: Uint8Array, revision: number, lifetime: Lifetime | null): void {
+  /**
+   * Writes a pair without an event. Only one with a lifetime reads the pair that it replaces.
+   * @param old that pair, if the caller has read it
+   */
+  store(
+    pairs: PairWriter,
+    key: string,
+    value: Uint8Array,
+    revision: number,
+    lifetime: Lifetime | null,
+    old?: StoredValue,
+  ): void {
+    if (lifetime && this.#mayExpire) pairs.unindex(key, old)
     pairs.put(key, value, toMeta(revision, lifetime))
     if (lifetime) this.#mayExpire = true
-    if (this.#mayExpire) this.#deps.lifetimeChanged(key, revision, lifetime, value.length)
+    if (lifetime?.ttlMs) this.#deps.ttlStarted()
   }
 
-  delete(pairs: PairWriter, key: string, revision: number, expired = false): void {
-    if (this.feeds.watches(key) && pairs.get(key) !== undefined) this.#record(key, null, revision, expired)
-    pairs.delete(key)
-    this.#deps.written(key, false)
-    if (this.#mayExpire) this.#deps.lifetimeChanged(key, revision, null, 0)
+  /** @param old the key's pair, if the caller has read it */
+  delete(pairs: PairWriter, key: string, revision: number, expired = false, old?: StoredValue): void {
+    if (this.#mayExpire) pairs.unindex(key, old)
+    this.#delete(pairs, key, revision, expired)
+  }
+
+  /** Deletes keys, which are in ascending order, and reads only those that are watched. */
+  deleteUnread(pairs: PairWriter, keys: readonly string[], revision: number): void {
+    for (const key of keys) this.#delete(pairs, key, revision, false)
+    const [start, last] = [keys[0], keys.at(-1)]
+    if (this.#mayExpire && start && last) this.#deps.deletedUnread({ start, end: successor(last) })
   }
 
   /** Continues from the counter of a range whose keys this one receives. */
@@ -128,6 +149,12 @@ export class KvState {
 
   dropUnwatchedHistory(): void {
     if (this.feeds.size === 0) this.history.clear()
+  }
+
+  #delete(pairs: PairWriter, key: string, revision: number, expired: boolean): void {
+    if (this.feeds.watches(key) && pairs.get(key) !== undefined) this.#record(key, null, revision, expired)
+    pairs.delete(key)
+    this.#deps.written(key, false)
   }
 
   #record(key: string, value: Uint8Array | null, revision: number, expired: boolean): void {

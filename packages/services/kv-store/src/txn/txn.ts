@@ -174,7 +174,7 @@ export const evaluatedKeys = (txn: Txn): string[] =>
   readKeys(txn).concat(bothBranches(txn).flatMap(({ key, delta }) => (delta === undefined ? [] : key)))
 
 export const deletedKeys = (txn: Txn): string[] =>
-  bothBranches(txn).flatMap(({ key, value, delta }) => (value || delta !== undefined ? [] : key))
+  bothBranches(txn).flatMap(({ key, value, ttlMs, lease }) => (!value || ttlMs || lease ? key : []))
 
 export const hasSpanOrIncrement = (txn: Txn): boolean =>
   txn.spans.length > 0 || bothBranches(txn).some(({ delta }) => delta !== undefined)

@@ -45,7 +45,12 @@ export const coordinationMutants: readonly Mutant[] = [
     among: 'data-scenarios',
     scenario: 'a rolling restart extends a TTL only up to the bound',
     edits: [
-      { package: 'kv-store', file: 'expiry/expiry-scan.ts', find: 'this.times.add(checkpoints, nowMs)', replace: '' },
+      {
+        package: 'kv-store',
+        file: 'expiry/write-ages.ts',
+        find: 'this.times.add(decodeCheckpoints(reply, nowMs), nowMs)',
+        replace: '',
+      },
     ],
     seed: 49,
   },

@@ -65,9 +65,9 @@ export const waitMutants: readonly Mutant[] = [
     edits: [
       {
         package: 'kv-store',
-        file: 'expiry/expirer.ts',
-        find: 'void this.#expireLocked(caller, timer)',
-        replace: 'continue',
+        file: 'expiry/expire-commands.ts',
+        find: 'await this.#send([entry]).catch(retryLater)',
+        replace: '',
       },
     ],
     seed: 83,
