@@ -252,6 +252,46 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     expect(await entry(key)).toBeUndefined()
   })
 
+  test('overwrites a key only through a button that a repeated Enter does not reach', async () => {
+    await put('taken', 'theirs')
+    await signInAsAdmin()
+    await open('keys')
+    let writes = 0
+    page.on('request', (request) => request.method() === 'PUT' && writes++)
+    const pressEnterAfter = async (value: string) => {
+      await page.getByRole('dialog').getByText(value, { exact: true }).waitFor()
+      await page.getByText('nothing was saved').waitFor()
+      await page.keyboard.press('Enter')
+    }
+    await click('New key…')
+    await valueField().fill('mine')
+    await page.getByRole('textbox', { name: 'Key', exact: true }).fill('taken')
+    await page.keyboard.press('Enter')
+    await pressEnterAfter('theirs')
+    await put('taken', 'newer')
+    await page.getByRole('button', { name: 'Overwrite' }).press('Enter')
+    await pressEnterAfter('newer')
+    expect([writes, (await entry('taken'))?.value]).toEqual([2, 'newer'])
+    await confirm('Overwrite')
+    expect([writes, (await entry('taken'))?.value]).toEqual([3, 'mine'])
+  })
+
+  test('asks for a new expiry if the edited key has expired', async () => {
+    await put('expiring?ttl_ms=600000', 'old')
+    await signInAsAdmin()
+    await open('keys?key=expiring')
+    await click('Edit…')
+    await valueField().fill('mine')
+    await put('expiring?ttl_ms=1000', 'old')
+    await shows('Key', 'does not exist')
+    await click('Save')
+    await click('Create again')
+    await page.getByLabel('seconds').and(page.locator(':invalid:focus')).fill('7200')
+    expect(await entry('expiring')).toBeUndefined()
+    await confirm('Create again')
+    expect((await entry('expiring'))?.ttlMs).toBeGreaterThan(600_000)
+  })
+
   const row = (name: string) =>
     panel('Keys')
       .getByRole('row')

@@ -34,16 +34,23 @@ export function KeyEditor({ name: initialName, entry, onSaved, onClose }: KeyEdi
   const isEdited = name !== initialName || draft.text !== initialDraft.text || expiry !== initialExpiry
   useUnsavedEdit(isEdited, entry ? 'key' : undefined)
   const expected = conflict ? conflict.current : entry
-  const kept = expected ?? entry
   const wasJson = useMemo(() => isJsonDocument(new TextDecoder().decode(bytesOf(expected?.value ?? ''))), [expected])
   const breaksJson = wasJson && draft.encoding === 'text' && !isJson(draft.text)
 
   async function lifetime(): Promise<Lifetime> {
     if (expiry === 'ttl') return { ttlMs: Number(ttlSeconds) * 1_000 }
-    if (expiry === 'never' || !kept) return {}
+    if (expiry === 'never' || !expected) return {}
     // The time left has run down, or was renewed, while the user typed.
-    const now = kept.ttlMs === undefined ? null : await readEntry(name)
-    return now && now.revision === kept.revision ? now : kept
+    const now = expected.ttlMs === undefined ? null : await readEntry(name)
+    return now && now.revision === expected.revision ? now : expected
+  }
+
+  function showConflict(current: Entry | null): void {
+    setConflict({ current })
+    if (current || expiry !== 'keep') return
+    // A key that is gone has no expiry to keep. If it had one, the empty field asks for a new one.
+    setExpiry(expected?.lease || expected?.ttlMs !== undefined ? 'ttl' : 'never')
+    setTtlSeconds('')
   }
 
   async function save(): Promise<void> {
@@ -54,21 +61,24 @@ export function KeyEditor({ name: initialName, entry, onSaved, onClose }: KeyEdi
       await writeEntry(name, value, { expected, lifetime: await lifetime() })
     } catch (error) {
       if ((error as ApiError).status !== 412) throw error
-      setConflict({ current: await readEntry(name) })
+      showConflict(await readEntry(name))
       throw new ApiError(412, { detail: 'nothing was saved because of the conflict; your text is kept' })
     }
     onSaved?.(name)
   }
 
-  const keeping = kept?.lease
+  const keeping = expected?.lease
     ? 'keep the lease'
-    : kept?.ttlMs === undefined
+    : expected?.ttlMs === undefined
       ? 'unchanged (never)'
       : 'keep the time left'
   return (
     <Confirm
       title={entry ? 'Edit key' : 'New key'}
-      verb={conflict?.current ? 'Overwrite' : expected ? 'Save' : 'Create'}
+      verb={entry ? 'Save' : 'Create'}
+      instead={
+        conflict && { key: expected?.revision ?? 0, verb: expected ? 'Overwrite' : 'Create again', action: save }
+      }
       action={save}
       onClose={onClose}
       ignoresEscape
@@ -100,7 +110,7 @@ export function KeyEditor({ name: initialName, entry, onSaved, onClose }: KeyEdi
         <Select
           label="Expires"
           value={expiry}
-          options={[...(entry ? [['keep', keeping] as const] : []), ['never', 'never'], ['ttl', 'after a new TTL']]}
+          options={[...(entry && expected ? [['keep', keeping] as const] : []), ['never', 'never'], ['ttl', 'after a new TTL']]}
           onChange={setExpiry}
         />
         {expiry === 'ttl' && (
