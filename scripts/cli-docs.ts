@@ -191,7 +191,7 @@ that behaviour with a fixed limit. \`balancer rules set\` says what it replaces,
 
 ### range transfer
 
-A transfer to the current leader only updates its pin, and exits with code 0.
+A transfer to the current leader only updates its pin, and exits with code 0. A transfer to a node that is drained or being decommissioned is refused.
 
 ### range compact
 

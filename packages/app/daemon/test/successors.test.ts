@@ -17,6 +17,16 @@ async function start() {
   return { c, leader, others: c.others(leader) as [ClusterNode, ClusterNode], writeFor, drain }
 }
 
+test('a manual transfer to a drained node is refused, and leaves no pin', async () => {
+  const { leader, others, drain } = await start()
+  await drain(others[0])
+  const body = JSON.stringify({ to: others[0].name })
+  const { status, json } = await leader.admin.request('/store/range/transfer', { method: 'PUT', body })
+  expect([status, json]).toMatchObject([503, { detail: expect.stringContaining('is drained') }])
+  expect(leader.range.isLeader).toBe(true)
+  expect((await leader.admin.request('/store/balancer/pins')).json).toEqual([])
+})
+
 test('a voter in deep debt does not return a range to the drained node that it came from', async () => {
   const { leader, others, writeFor, drain } = await start()
   const [indebted, down] = others

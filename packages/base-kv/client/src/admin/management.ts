@@ -80,7 +80,7 @@ export async function transferLeadership(router: Router, options: Timed<Transfer
   const { rangeId, to, ver, pinMs = null } = options
   const reply = await manage(router, 'TransferLeadership', { rangeIds: [rangeId] }, options, (cluster, route) => {
     const storeId = findStore(cluster, to)
-    refuseLowLeader(cluster, route.leader, storeId)
+    refuseUnfitLeader(cluster, route.leader, storeId)
     new StalledMembers(cluster, rangeId).refuseAny([storeId])
     return v1.TransferLeadershipRequest.encode({ rangeId, ...wireVersion(ver), storeId, pinMs }).finish()
   })
@@ -104,11 +104,17 @@ export async function changeReplicas(router: Router, options: Timed<ChangeReplic
 }
 
 /**
- * A leader that is low on space rejects writes until it has handed the leadership back.
- * @throws KvError NoSpace
+ * A node that is leaving or low on space would hand the leadership back at once.
+ * @throws KvError TryLater or NoSpace
  */
-function refuseLowLeader({ nodes }: ClusterDescription, leader: string, target: string): void {
+function refuseUnfitLeader({ nodes }: ClusterDescription, leader: string, target: string): void {
   const [from, to] = [leader, target].map((id) => nodes.find(({ store }) => store?.id === id)?.store)
+  if (to !== from && (to?.leaving === 'pauses' || to?.leaving === 'forGood')) {
+    const state = to.leaving === 'pauses' ? 'drained or stopping' : 'being decommissioned'
+    throw new KvError('TryLater', `node ${to.node} is ${state} and cannot stay the leader`, {
+      hint: `choose another node, or return it to service with \`base-kv node undrain ${to.node}\``,
+    })
+  }
   if (!to?.lowSpace || !from || from.lowSpace) return
   throw new KvError('NoSpace', `node ${to.node} is low on disk space and cannot stay the leader`, {
     hint: 'free space on it, or choose another node',
