@@ -98,6 +98,21 @@ test('a move that meets a newer version of its range is skipped, and still a fai
   expect(JSON.parse(await ok(c, 'balancer log'))).toContainEqual(expect.objectContaining({ what: 'failed' }))
 })
 
+test('a transfer that another one has overtaken is skipped', async () => {
+  const c = await startNodes(3)
+  for (const key of 'cfilo') await c.client.split({ key })
+  await sleep(60_000)
+  // A drained node hands its ranges over itself, while its balancer decides the same.
+  for (const { name } of c.nodes) {
+    await ok(c, `node drain ${name}`)
+    await ok(c, `node undrain ${name}`)
+    await sleep(60_000)
+  }
+  const log = await ok(c, 'balancer log -o wide')
+  expect(log).toMatch(/ skipped +leader /)
+  expect(log).not.toContain('failed')
+})
+
 test('why says how far a node is from a split for load', async () => {
   const c = await startNodes(3)
   await sleep(30_000)

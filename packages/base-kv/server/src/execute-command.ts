@@ -19,10 +19,11 @@ export async function executeCommand(
   at: { readonly store: Store; readonly peers: NodePeers },
 ): Promise<void> {
   const range = at.store.range(command.range)
-  if (!range?.isLeader)
+  // The command was decided on an outdated view, like one for an earlier version.
+  if (!range?.isLeader || (command.kind === 'transferLeader' && range.admin.transferring))
     throw new KvError(
-      'TryLater',
-      `node ${at.store.options.node} is not the leader of range ${shortRangeId(command.range)}`,
+      'BadVersion',
+      `node ${at.store.options.node} is giving up or has lost the leadership of range ${shortRangeId(command.range)}`,
     )
   refuseOtherVersion(range, command.ver)
   switch (command.kind) {
