@@ -169,8 +169,11 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
       await prepareSplit(key)
       await confirm('Split')
       await shows('Placement', key)
+      await panel('Placement').locator('tr[aria-current=true]').waitFor()
     }
     await shows('Range', 'range-split')
+    await panel('Placement').getByRole('link', { name: 'hex:ff00' }).click()
+    await shows('Range', 'To merge this last range, select the one before it')
     await open('overview')
     await shows('Timeline', `was split at "${MARKUP}"`)
     expect(await page.locator('body script').count()).toBe(0)
@@ -488,6 +491,15 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     await click('Drain n3')
     await confirm('Drain')
     await shows('Nodes', /^drained$/)
+    await shows('Timeline', 'n3 was drained')
+    await openRange('key')
+    await until('n3 leads no more', async () => (await page.getByRole('img', { name: /n[12]: leader/ }).count()) === 1)
+    await click('Transfer leadership…')
+    expect(await page.getByLabel('New leader').locator('option').allInnerTexts()).toEqual([
+      expect.stringMatching(/n[12]/),
+    ])
+    await click('Cancel')
+    await open('overview')
     await click('Undrain n3')
     await confirm('Undrain')
     await page.getByRole('button', { name: 'Drain n3', exact: true }).waitFor()
@@ -641,6 +653,7 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
       .getByRole('dialog')
       .getByText(/^[1-9]\d* moves?,/)
       .waitFor()
+    await page.locator('dialog .badge.warn').getByText('1 range would no longer tolerate a failure').waitFor()
     expect((await nodes.range()).voters).toHaveLength(3)
     await confirm('Apply')
     await open('ranges')
@@ -659,6 +672,35 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
       .waitFor()
     expect(await balancer.getByLabel('maxSizePerRange', { exact: true }).inputValue()).toBe('')
     expect(await balancer.innerText()).toContain('Default: 2 to 16 GiB.')
+  })
+
+  test('takes a rule with a unit, and shows its override before the nodes report it', async () => {
+    await signInAsAdmin()
+    await open('balancers?balancer=range-split')
+    const balancer = page.getByRole('group', { name: 'range-split' })
+    const field = balancer.getByLabel('maxSizePerRange', { exact: true })
+    const marks = balancer.locator('.rule .badge')
+    const change = async (text: string) => {
+      await field.fill(text)
+      await click('Preview…')
+      await confirm('Apply')
+    }
+    expect([await field.getAttribute('placeholder'), await marks.count()]).toEqual(['automatic', 0])
+    await page.route('**/store/balancer?*', () => {})
+    await change('32MiB')
+    await marks.getByText('override').waitFor()
+    expect(await field.inputValue()).toBe(String(32 * 2 ** 20))
+    await change('')
+    await marks.waitFor({ state: 'detached' })
+    expect(await field.inputValue()).toBe('')
+  })
+
+  test('shows a command in a reason as code', async () => {
+    await signInAsAdmin()
+    const balancers = [{ shortName: 'b', status: 'ok', reason: 'at "`k`"; run `base-kv x`', nextAttemptInMs: null }]
+    await page.route('**/store/balancer/why?*', (route) => route.fulfill({ json: { ranges: [{ balancers }] } }))
+    await openRange('key')
+    await shows('Range', 'at "`k`"; run base-kv x')
   })
 
   test('marks its data stale when the serving node dies, links to the others and reconnects', async () => {

@@ -20,7 +20,7 @@ const summaries = {
 
 export interface ClusterEvent {
   readonly atMs: number
-  readonly kind: 'down' | 'up' | 'removed' | keyof typeof summaries
+  readonly kind: 'down' | 'up' | 'removed' | 'drain' | 'undrain' | 'decommission' | keyof typeof summaries
   readonly message: string
   readonly node?: string
   readonly range?: string
@@ -38,7 +38,7 @@ export function eventsBetween(
   atMs: number,
   departing: ReadonlySet<string>,
 ): ClusterEvent[] {
-  const changes = [...nodeChanges(before, after, departing)]
+  const changes = [...lifecycleChanges(before, after), ...nodeChanges(before, after, departing)]
   const slowestLast = leaders.toSorted((a, b) => (a.failover?.ms ?? 0) - (b.failover?.ms ?? 0))
   const ofRanges = [...rangeChanges(before, after), ...slowestLast.map(leaderChange)]
   for (const kind of Object.keys(summaries) as (keyof typeof summaries)[]) {
@@ -71,6 +71,16 @@ function* nodeChanges(before: Placement, after: Placement, departing: ReadonlySe
     else yield { kind: 'down', node, message: `${node} is unreachable` }
   }
   for (const node of is) if (!was.has(node)) yield { kind: 'up', node, message: `${node} is reachable` }
+}
+
+function* lifecycleChanges(before: Placement, after: Placement): Iterable<Change> {
+  const was = new Map(before.nodes.map(({ store, lifecycle }) => [store, lifecycle]))
+  for (const { name: node, store, lifecycle } of after.nodes) {
+    if ((was.get(store) ?? lifecycle) === lifecycle) continue
+    if (lifecycle === 'active') yield { kind: 'undrain', node, message: `${node} is back in service` }
+    else if (lifecycle === 'drained') yield { kind: 'drain', node, message: `${node} was drained` }
+    else yield { kind: 'decommission', node, message: `${node} is being decommissioned` }
+  }
 }
 
 function* rangeChanges(before: Placement, after: Placement): Iterable<Change> {

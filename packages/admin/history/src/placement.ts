@@ -1,12 +1,18 @@
 /** Where the replicas of a service are. Availability follows the health model. */
 import { type RangeId, showBytes } from '@base-kv/base'
-import { type ClusterObservation, isUnavailable, judgeRange, type surveyServices } from '@base-kv/health'
+import {
+  type ClusterObservation,
+  isUnavailable,
+  judgeRange,
+  type NodeLifecycle,
+  type surveyServices,
+} from '@base-kv/health'
 import { emptyLandscape, type Landscape, MACHINE_ATTRIBUTE } from '@base-kv/landscape'
 import { keyRates } from './key-rates.ts'
 
 type Survey = ReturnType<typeof surveyServices>[number]
 
-export interface PlacementSource extends Pick<ClusterObservation, 'stores' | 'members' | 'leftStores'> {
+export interface PlacementSource extends Pick<ClusterObservation, 'stores' | 'members' | 'leftStores' | 'lifecycles'> {
   readonly landscapes: ReadonlyMap<string, Landscape>
   /** The processes that announced their shutdown. They hand over their ranges first, but the reports of that come later. */
   readonly leftHosts?: ReadonlySet<string>
@@ -17,6 +23,8 @@ export interface PlacedNode {
   readonly name: string
   readonly store: string
   readonly up: boolean
+  /** What an operator has requested. A node whose removal is complete stays `decommissioning`. */
+  readonly lifecycle: NodeLifecycle
   readonly zone: string | null
   readonly machine?: string | null
   readonly adminAddress: string | null
@@ -70,6 +78,7 @@ export function place(survey: Survey, source: PlacementSource, previous: Placeme
       name: isTaken ? `${name} (${store.slice(0, 8)})` : name,
       store,
       up: live !== undefined,
+      lifecycle: source.lifecycles?.get(name) ?? 'active',
       zone: (live ? live.attributes?.zone : before?.zone) ?? null,
       machine: (live ? live.attributes?.[MACHINE_ATTRIBUTE] : before?.machine) ?? null,
       adminAddress: live?.adminAddress

@@ -32,6 +32,13 @@ test('splits, transfers, merges and moves cause no election and no outage', asyn
   expect(await kindsAfter(() => changeReplicas(cluster, [n1, n3], [n2]))).toEqual(['move', 'transfer'])
 })
 
+test('a drain and its end are events', async () => {
+  const { n1, kindsAfter } = await observedCluster()
+  const request = (action: string) => n1.admin.request(`/node/${action}`, { method: 'PUT', body: '{"node":"n2"}' })
+  expect(await kindsAfter(() => request('drain'))).toEqual(['drain', 'transfer'])
+  expect(await kindsAfter(() => request('undrain'))).toEqual(['undrain'])
+})
+
 test('a leader that stops hands its range over without an outage', async () => {
   const { n2, kindsAfter } = await observedCluster()
   expect(await kindsAfter(() => n2.stop())).toEqual(['down', 'transfer'])
@@ -81,6 +88,7 @@ test('a decommissioned node that stops was removed, and is not down', async () =
   const { cluster, n1, kindsAfter } = await observedCluster()
   const n4 = cluster.add()
   await kindsAfter(() => n4.start())
-  await kindsAfter(() => n1.admin.request('/node/decommission', { method: 'PUT', body: '{"node":"n4"}' }))
+  const decommission = () => n1.admin.request('/node/decommission', { method: 'PUT', body: '{"node":"n4"}' })
+  expect(await kindsAfter(decommission)).toEqual(['decommission'])
   expect(await kindsAfter(() => n4.stop())).toEqual(['removed'])
 })

@@ -18,17 +18,20 @@ const intervalMs = integer('Time between samples')
 const latency = orNull(number('Estimated from histogram buckets; null without requests'))
 const buckets = listOf(number('Requests per second in one bucket of base_kv_request_duration_seconds; not cumulative'))
 
-const placedNode = record({
-  name: nodeName,
-  store: text('Store ID'),
-  up: flag('Whether this node can reach it'),
-  zone: orNull(text('Zone')),
-  adminAddress: orNull(text('Host and port of its admin API')),
-  leaders: integer('Ranges that it leads'),
-  replicas: integer('Voters and learners'),
-  bytes: number('Key and value bytes of its replicas'),
-  load: number('Keys per second in the ranges that it leads'),
-})
+const placedNode = record(
+  {
+    name: nodeName,
+    store: text('Store ID'),
+    up: flag('Whether this node can reach it'),
+    zone: orNull(text('Zone')),
+    adminAddress: orNull(text('Host and port of its admin API')),
+    leaders: integer('Ranges that it leads'),
+    replicas: integer('Voters and learners'),
+    bytes: number('Key and value bytes of its replicas'),
+    load: number('Keys per second in the ranges that it leads'),
+  },
+  { lifecycle: text('active, drained or decommissioning') },
+)
 
 const placedRange = record(
   {
@@ -136,7 +139,7 @@ export const historyEndpoints = [
     path: '/store/history/events',
     operationId: 'listEvents',
     about:
-      'List the recent failures, elections, transfers, splits, merges and moves that this node observed, oldest first.',
+      'List the recent failures, drains, elections, transfers, splits, merges and moves that this node observed, oldest first.',
     takes: ['store_name', 'since_ms'],
     answers: listOf(
       named(
@@ -144,7 +147,9 @@ export const historyEndpoints = [
         record(
           {
             atMs,
-            kind: text('down, up, removed, unavailable, election, transfer, split, merge or move'),
+            kind: text(
+              'down, up, drain, undrain, decommission, removed, unavailable, election, transfer, split, merge or move',
+            ),
             message: text('What happened'),
           },
           {

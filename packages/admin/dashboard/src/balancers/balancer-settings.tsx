@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks'
 import { useAction, usePoll } from '../api/hooks.ts'
-import { ApiError, request, storePath } from '../api/request.ts'
+import { ApiError, READ_TIMEOUT_MS, request, storePath } from '../api/request.ts'
 import type { Balancer, BalancerState, Projection } from '../api/types.ts'
 import { useCluster } from '../cluster.ts'
 import { Badge, ErrorNote, Form } from '../components/basics.tsx'
@@ -12,8 +12,10 @@ import { RuleField } from './rule-field.tsx'
 
 interface Change {
   readonly operation: 'enable' | 'disable' | 'rules'
-  readonly rules: Readonly<Record<string, number | string | null>>
+  readonly rules: Readonly<Record<string, string | null>>
 }
+
+type Overrides = Readonly<Record<string, number | readonly string[]>>
 
 const titles = { enable: 'Enable', disable: 'Disable', rules: 'Change the rules of' }
 
@@ -23,6 +25,12 @@ export function BalancerSettings({ balancer, isOpen }: { balancer: Balancer; isO
   const { service } = useCluster()
   const path = (route: string) => storePath(service, route, { balancer_factory_class: className })
   const { data } = usePoll<Record<string, Record<string, BalancerState>>>(`${path('balancer')}&details`, 1_500)
+  const [changes] = useState(() => new EventTarget())
+  const { data: overrides } = usePoll<Overrides | undefined>(path('balancer/rules'), 1_500, {
+    read: async () => (isOpen ? readOverrides(path('balancer/rules')) : undefined),
+    refreshOn: String(isOpen),
+    changes,
+  })
   const states = Object.values(data?.[className] ?? {})
   const enabled = states.filter(({ disable }) => !disable).length
   const suspended = states.find((state) => state.suspended)?.suspended
@@ -34,6 +42,7 @@ export function BalancerSettings({ balancer, isOpen }: { balancer: Balancer; isO
     )
     return [...new Set(values)].join(' / ')
   }
+  const isAutomatic = (key: string) => states.some(({ automaticRules }) => automaticRules?.includes(key))
   const whyInactive = (key: string) => states.map(({ inactiveRules }) => inactiveRules?.[key]?.reason).find(Boolean)
 
   // Only edited rules are sent: setting some rules, even to their default, changes how a balancer decides.
@@ -47,7 +56,7 @@ export function BalancerSettings({ balancer, isOpen }: { balancer: Balancer; isO
   }
   const simulate = (operation: Change['operation']) =>
     run(async () => {
-      const rules = operation === 'rules' ? parseRules(drafts, lists) : {}
+      const rules = operation === 'rules' ? changesOf(drafts) : {}
       const scenario = operation === 'rules' ? { rules: { [className]: rules } } : { [operation]: [className] }
       const result = await whatIf(service, scenario).catch((failure: ApiError) => {
         // An operator must be able to stop a balancer even if the node is too busy to simulate that.
@@ -58,6 +67,7 @@ export function BalancerSettings({ balancer, isOpen }: { balancer: Balancer; isO
     })
   const apply = async ({ operation, rules }: Change) => {
     await request('PUT', path(`balancer/${operation}`), { body: rules })
+    changes.dispatchEvent(new Event('change'))
     if (operation === 'rules') edit(new Map())
   }
   const toggle = enabled > 0 ? 'disable' : 'enable'
@@ -87,20 +97,25 @@ export function BalancerSettings({ balancer, isOpen }: { balancer: Balancer; isO
         </div>
       </div>
       {suspended && <p class="note bad">{suspended}</p>}
-      {isOpen && data && fields.length > 0 && (
+      {isOpen && data && overrides && fields.length > 0 && (
         <Form onSubmit={() => simulate('rules')}>
           {fields.map((rule) => (
             <RuleField
               key={rule.key}
               rule={rule}
-              value={drafts.get(rule.key) ?? current(rule.key)}
+              override={overrides[rule.key]?.toString()}
+              draft={drafts.get(rule.key)}
+              current={current(rule.key)}
+              isAutomatic={isAutomatic(rule.key)}
               inactive={whyInactive(rule.key)}
               error={error?.fields.get(rule.key)}
               onInput={(value) => edit(new Map(drafts).set(rule.key, value))}
             />
           ))}
           <div class="row">
-            <small class="grow">Clear a field to remove its override.</small>
+            <small class="grow">
+              A field holds the rule’s override, such as 32MiB or 10m. Clear it to remove that.
+            </small>
             <button type="button" disabled={drafts.size === 0} onClick={() => edit(new Map())}>
               Discard
             </button>
@@ -120,7 +135,8 @@ export function BalancerSettings({ balancer, isOpen }: { balancer: Balancer; isO
         >
           {Object.entries(preview.rules).map(([key, value]) => (
             <p key={key}>
-              <code>{key}</code>: {current(key) || 'default'} → <b>{value ?? 'no override'}</b>
+              <code>{key}</code>: {isAutomatic(key) ? 'automatic' : current(key) || 'default'} →{' '}
+              <b>{value ?? 'no override'}</b>
             </p>
           ))}
           {preview.result instanceof ApiError ? (
@@ -134,14 +150,12 @@ export function BalancerSettings({ balancer, isOpen }: { balancer: Balancer; isO
   )
 }
 
-/** JSON would turn NaN into null, which removes an override. Every other check is left to the server. */
-function parseRules(drafts: ReadonlyMap<string, string>, lists: readonly { key: string }[]): Change['rules'] {
-  const isList = (field: string): boolean => lists.some(({ key }) => key === field)
-  const errors = [...drafts].flatMap(([field, text]) =>
-    isList(field) || Number.isFinite(Number(text)) ? [] : { field, detail: 'expected a number' },
-  )
-  if (errors.length > 0) throw new ApiError(422, { detail: 'a rule is not a number', errors })
-  return Object.fromEntries(
-    [...drafts].map(([key, text]) => [key, text.trim() === '' ? null : isList(key) ? text : Number(text)]),
-  )
-}
+/** The server parses the units and checks the values. */
+const changesOf = (drafts: ReadonlyMap<string, string>): Change['rules'] =>
+  Object.fromEntries([...drafts].map(([key, text]) => [key, text.trim() || null]))
+
+const readOverrides = (path: string): Promise<Overrides> =>
+  request<Overrides>('GET', path, { timeoutMs: READ_TIMEOUT_MS }).catch((error: ApiError) => {
+    if (error.status !== 404) throw error
+    return {}
+  })

@@ -1,8 +1,10 @@
 import { request, storePath } from '../api/request.ts'
 import type { NodeLoad, Projection } from '../api/types.ts'
+import { useCluster } from '../cluster.ts'
 import { Badge } from '../components/basics.tsx'
 import { CommandText, RangeLink, Reason } from '../components/command.tsx'
 import { bytes, compact, compareNames, number, plural } from '../format.ts'
+import { rangesLosingTolerance } from './fault-tolerance.ts'
 
 const LISTED_MAX = 100
 const REASONS_MAX = 5
@@ -20,11 +22,16 @@ export const whatIf = (service: string, body: object): Promise<Projection> =>
 export function ProjectionResult({ projection }: { projection: Projection }) {
   const { converged, lostQuorums, moveCount, bytesMoved, moves, blocked } = projection
   const reasons = [...new Set(blocked.map(({ reason }) => reason))]
+  const exposed = rangesLosingTolerance(useCluster(), projection)
   return (
     <div class="stack">
       <p class="row" role="status">
         {lostQuorums.length > 0 ? (
           <Badge tone="bad">{plural(lostQuorums.length, 'range')} without a quorum</Badge>
+        ) : exposed > 0 ? (
+          <Badge tone="warn">
+            Every range keeps its quorum, but {plural(exposed, 'range')} would no longer tolerate a failure
+          </Badge>
         ) : (
           <Badge tone="good">Every range keeps its quorum</Badge>
         )}

@@ -110,7 +110,11 @@ export function KeyEditor({ name: initialName, entry, onSaved, onClose }: KeyEdi
         <Select
           label="Expires"
           value={expiry}
-          options={[...(entry && expected ? [['keep', keeping] as const] : []), ['never', 'never'], ['ttl', 'after a new TTL']]}
+          options={[
+            ...(entry && expected ? [['keep', keeping] as const] : []),
+            ['never', 'never'],
+            ['ttl', 'after a new TTL'],
+          ]}
           onChange={setExpiry}
         />
         {expiry === 'ttl' && (

@@ -19,14 +19,15 @@ export function RangeLink({ id }: { id: string }) {
 }
 
 /** Quoted keys are matched so that they stay as they are. Ranges that share a short ID have their full IDs. */
-const MENTION = /("[^"]*"|\b\d+_\d+\b|\br\d{1,8}\b)/
+const MENTION = /("[^"]*"|`[^`]*`|\b\d+_\d+\b|\br\d{1,8}\b)/
 
-/** A balancer's reason, with links for the ranges that it mentions. */
+/** A balancer's reason, with links for the ranges that it mentions, and its commands as code. */
 export function Reason({ text }: { text: string }) {
   const { rangesById } = useCluster()
-  const parts = text
-    .split(MENTION)
-    .map((part, index) => (rangesById.has(part) ? <RangeLink key={index} id={part} /> : revealControls(part)))
+  const parts = text.split(MENTION).map((part, index) => {
+    if (rangesById.has(part)) return <RangeLink key={index} id={part} />
+    return /^`.*`$/.test(part) ? <code key={index}>{revealControls(part.slice(1, -1))}</code> : revealControls(part)
+  })
   return <>{parts}</>
 }
 

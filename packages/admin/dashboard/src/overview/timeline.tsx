@@ -14,6 +14,9 @@ import { type Row, timelineRows } from './timeline-rows.ts'
 const tones: Record<ClusterEvent['kind'], Tone> = {
   down: 'bad',
   up: 'good',
+  drain: 'info',
+  undrain: 'info',
+  decommission: 'info',
   removed: 'muted',
   unavailable: 'bad',
   election: 'warn',

@@ -6,6 +6,7 @@ import { request, storePath } from '../api/request.ts'
 import { useCluster } from '../cluster.ts'
 import { Key, Select } from '../components/basics.tsx'
 import { Confirm } from '../components/confirm.tsx'
+import { setParams } from '../route.ts'
 import { useUnsavedEdit } from '../unsaved-edits.ts'
 
 interface DialogProps {
@@ -24,8 +25,8 @@ export function RangeActions({ range }: { range: PlacedRange }) {
     onClose: () => setDialog(null),
   }
   const next = ranges.find(({ startKey }) => startKey !== null && startKey === range.endKey)
-  const targets = nodes.flatMap(({ name, up }) =>
-    up && name !== range.leader && range.voters.includes(name) ? name : [],
+  const targets = nodes.flatMap(({ name, up, lifecycle }) =>
+    up && lifecycle === 'active' && name !== range.leader && range.voters.includes(name) ? name : [],
   )
   return (
     <div class="row">
@@ -41,6 +42,12 @@ export function RangeActions({ range }: { range: PlacedRange }) {
       >
         Transfer leadership…
       </button>
+      {range.endKey === null && ranges.length > 1 && (
+        <small>Merge joins a range with the next one. To merge this last range, select the one before it.</small>
+      )}
+      {range.available && targets.length === 0 && (
+        <small>No other voter is up and in service, so none can take the leadership.</small>
+      )}
       {dialog}
     </div>
   )
@@ -60,7 +67,8 @@ function Split({ range, change, onClose }: DialogProps) {
       title="Split range"
       verb="Split"
       onClose={onClose}
-      action={() => change('split', { range: range.id, key })}
+      // A search could now find only the right half, while the selected range is the left one.
+      action={() => change('split', { range: range.id, key }).then(() => setParams({ key: '', page: '' }))}
     >
       <p>
         Split <Span range={range} />? The new boundary is pinned, so the balancers will not undo it until the pin

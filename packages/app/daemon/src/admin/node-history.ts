@@ -30,6 +30,7 @@ export function nodeHistory(host: HostId, { overlay, gateway, stores, peers, mem
         leftHosts,
         leftStores: roster.leftStores(),
         members: roster.members(),
+        lifecycles: roster.lifecycles(),
         landscapes: landscapesOf(view),
       }
       const previous = cached?.view.retired?.join() === view.retired?.join() ? cached?.source : undefined
@@ -53,6 +54,7 @@ export function nodeHistory(host: HostId, { overlay, gateway, stores, peers, mem
 /** CPU and disk statistics change even in an idle cluster. Gossip reuses the descriptors of unchanged replicas. */
 const hasSameReplicas = (a: PlacementSource, b: PlacementSource): boolean =>
   a.leftStores?.size === b.leftStores?.size &&
+  [...(a.lifecycles ?? [])].join() === [...(b.lifecycles ?? [])].join() &&
   sameItems(a.members, b.members, (x, y) => x.id === y.id) &&
   sameItems(
     a.stores,
