@@ -1,6 +1,6 @@
 /** The shell scripts in scripts/chaos. */
 import { spawnSync } from 'node:child_process'
-import { symlinkSync } from 'node:fs'
+import { symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { expect, test } from '@jest/globals'
 import { root } from '../harness/cli.ts'
@@ -15,10 +15,10 @@ const withCurl = hasCurl ? test : test.skip
 const asRoot = isRoot ? test : test.skip
 
 /** The script starts outside the clone, with endpoints in its environment that it must ignore. */
-function runScript(name: string, cluster: TestCluster, more = {}) {
+function runScript(name: string, cluster: TestCluster, more = {}, folder = `${root}scripts/chaos`) {
   const env = { ...process.env, ...cluster.environment, BASE_KV_ENDPOINTS: 'not:an:address', ...more }
   const options = { env, cwd: tmpdir(), encoding: 'utf8', timeout: WITHIN_MS } as const
-  const { status, stdout, stderr } = spawnSync(`${root}scripts/chaos/${name}.sh`, options)
+  const { status, stdout, stderr } = spawnSync(`${folder}/${name}.sh`, options)
   return { status, output: stderr + stdout }
 }
 
@@ -40,6 +40,38 @@ withCurl(
     const output = expect.stringMatching(/\nFAIL: .*: Write and read without n1\n$/)
     expect(runScript('leader-kill', cluster)).toEqual({ status: 69, output })
     expect(await cluster.kv.count({ prefix: 'chaos/' })).toBe(2)
+  },
+  WITHIN_MS,
+)
+
+const ownScript = (fault: string, cure: string) => `#!/usr/bin/env bash
+. '${root}scripts/chaos/common.sh'
+use_local_cluster
+for down in $nodes; do
+  leading=$(leader)
+  [ "$leading" = "$down" ] || kv range transfer --to "$down" --pin-for 0 > /dev/null
+  kv cluster ${fault} "$down"
+  address=$(node_field "$down" rpc)
+  leading=$(leader)
+  [[ $address && $leading && $leading != "$down" ]]
+  write key "$down"
+  expect_value key "$down"
+  with_outage "$down" --version && exit 1
+  with_outage "$leading" cluster ${cure} "$down"
+  until [ "$(node_field "$down" state)" = up ] && kv status -o raw | grep -q ^healthy; do sleep 1; done
+done
+echo PASS`
+
+withCurl.each([
+  ['kill', 'start'],
+  ['pause', 'resume'],
+])(
+  "the helpers work in a user's script after a %s of each node",
+  async (fault, cure) => {
+    await using cluster = await TestCluster.up()
+    writeFileSync(`${cluster.folder}/own.sh`, ownScript(fault, cure), { mode: 0o755 })
+    const output = expect.stringMatching(/(acknowledged write: \d+ ms\n[^]*){3}PASS\n$/)
+    expect(runScript('own', cluster, {}, cluster.folder)).toEqual({ status: 0, output })
   },
   WITHIN_MS,
 )
