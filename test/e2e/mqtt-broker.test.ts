@@ -172,7 +172,7 @@ describe('without users', () => {
     const strict = await startBroker(['ws'], [], env)
     await strict.ready()
     const silent = connectTcp(Number(strict.address.ws!.split(':')[1]), '127.0.0.1').on('error', () => {})
-    const stalled = await strict.connect({ protocol: 'ws' })
+    const stalled = await strict.connect({ protocol: 'ws', keepalive: 0 })
     await stalled.subscribeAsync('bulk')
     ;(stalled.stream as unknown as { unpipe(): void }).unpipe()
     const publisher = await open.connect()

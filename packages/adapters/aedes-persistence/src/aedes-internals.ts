@@ -19,6 +19,7 @@
  * | SUBACK                               | Report the granted QoS, also of a filter that is repeated           |
  * | `publish`, `counter`                 | Store in order and in batches; keep numbers rising across restarts  |
  * | `deliver0`, `deliverQoS`             | Serve persistent sessions from their queue only                     |
+ * | `_drainTimer`                        | Let a slow reader take one and a half keep-alive intervals          |
  * | `_eos`, `will`                       | Publish the will after earlier messages, unless another broker has  |
  * | `registerClient`, `unregisterClient` | Keep a closed connection from displacing its successor              |
  * | `client.subscribe`                   | Let the application reuse the object of a shared subscription       |
@@ -28,7 +29,15 @@
  * `checkAedes` in private-members.ts verifies at start that these members exist.
  */
 import { PassThrough } from 'node:stream'
-import { checkConnect, ConnectRefused, type Engine, type Host, type Listener, makeStrict } from '@base-kv/mqtt-engine'
+import {
+  checkConnect,
+  ConnectRefused,
+  type Engine,
+  type Host,
+  type Listener,
+  type LivePacket,
+  makeStrict,
+} from '@base-kv/mqtt-engine'
 import * as mqtt from 'mqtt-packet'
 import { AedesLink } from './aedes-link.ts'
 import { copySharedSubscriptions, patchSubscriptions, type SubscriptionHandlers } from './aedes-subscriptions.ts'
@@ -100,10 +109,21 @@ const SERVER_UNAVAILABLE = 3
 /** More than a broker can publish. */
 const NUMBERS_PER_MS = 1_000
 
-export function patchBroker(given: AedesBroker, handlers: BrokerHandlers): void {
-  const broker = given as PrivateBroker
+/** The largest Message Expiry Interval of MQTT 5. */
+const EXPIRY_SECONDS_MAX = 0xffff_ffff
+
+/** As in aedes 2.2, the application can give a message a lifetime. The engine has another name for it. */
+function withExpiry(packet: Packet): LivePacket {
+  const { properties } = packet as Partial<mqtt.IPublishPacket>
+  const expirySeconds = Math.min(Math.ceil(properties?.messageExpiryInterval ?? 0), EXPIRY_SECONDS_MAX)
+  return expirySeconds > 0 ? { ...packet, properties: { ...properties, expirySeconds } } : packet
+}
+
+export function patchBroker(aedes: AedesBroker, handlers: BrokerHandlers): void {
+  const broker = aedes as PrivateBroker
   broker.counter = Math.max(broker.counter, Date.now() * NUMBERS_PER_MS)
-  broker.publish = (packet, client, done) => {
+  broker.publish = (given, client, done) => {
+    const packet = withExpiry(given)
     if (typeof client === 'function') handlers.publish(packet, null, client)
     else handlers.publish(packet, client ?? null, done ?? (() => {}))
   }

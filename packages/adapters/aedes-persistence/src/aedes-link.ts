@@ -1,13 +1,5 @@
 /** Gives the MQTT engine the connection of an aedes client. */
-import type { IncomingMessage } from 'node:http'
-import {
-  type Link,
-  type LinkHandlers,
-  MESSAGE_BYTES_MAX,
-  PUBLISH_HEADER_BYTES,
-  tooLarge,
-  watchSendQueue,
-} from '@base-kv/mqtt-engine'
+import { type Link, type LinkHandlers, MESSAGE_BYTES_MAX, PUBLISH_HEADER_BYTES, tooLarge } from '@base-kv/mqtt-engine'
 import type { Client as AedesClient } from 'aedes'
 import * as mqtt from 'mqtt-packet'
 import { SubscriptionRequests } from './aedes-subscriptions.ts'
@@ -21,8 +13,8 @@ export class AedesLink implements Link {
   readonly receiveMax: number
   readonly #client: PrivateClient
   readonly #requests: SubscriptionRequests
-  /** Runs while the socket is full. */
-  #progressTimer: NodeJS.Timeout | undefined
+  /** The timer that last replaced aedes's own. */
+  #drainTimer: NodeJS.Timeout | undefined
 
   constructor(client: AedesClient, version: number, receiveMax: number) {
     this.version = version
@@ -89,18 +81,13 @@ export class AedesLink implements Link {
 
   #waitForDrain(done: () => void): void {
     const client = this.#client
-    const timeoutMs = client.broker.opts.drainTimeout
-    // A WebSocket connection has a request, if the application has passed it to `handle`.
-    const socket = (client.req as IncomingMessage | undefined)?.socket ?? client.conn
-    if (timeoutMs > 0) this.#progressTimer ??= watchSendQueue(socket, timeoutMs, () => this.refreshDrainTimeout())
-    client.waitForDrain(() => {
-      // The socket can be full again by now.
-      if (!client._drainTimer) {
-        clearInterval(this.#progressTimer)
-        this.#progressTimer = undefined
-      }
-      done()
-    })
+    client.waitForDrain(done)
+    const timer = client._drainTimer
+    if (!timer || timer === this.#drainTimer || client._keepaliveInterval <= client.broker.opts.drainTimeout) return
+    // The kernel reports room only after a large part of its buffers has been read, so a slow reader can look stalled for long.
+    clearTimeout(timer)
+    this.#drainTimer = setTimeout(() => client._handleDrainTimeout(), client._keepaliveInterval).unref()
+    client._drainTimer = this.#drainTimer
   }
 
   changeSubscriptions(packet: Packet, done: Done): void {

@@ -48,8 +48,10 @@ export interface PrivateClient extends AedesClient {
   readonly broker: PrivateBroker
   readonly _parser: PrivateParser
   readonly _keepaliveTimer: NodeJS.Timeout | null
+  /** One and a half keep-alive intervals, in milliseconds; negative: none. */
+  readonly _keepaliveInterval: number
   /** Runs while the socket is full. */
-  readonly _drainTimer: NodeJS.Timeout | null
+  _drainTimer: NodeJS.Timeout | null
   /** From CONNECT. aedes copies it to `will` when it accepts the connection. */
   readonly _will: Packet | null | undefined
   will: Packet | null
@@ -61,6 +63,7 @@ export interface PrivateClient extends AedesClient {
   deliver0(packet: Packet, done?: () => void): void
   deliverQoS(packet: Packet, done?: () => void): void
   waitForDrain(done: () => void): void
+  _handleDrainTimeout(): void
   pause(): void
   resume(): void
 }
@@ -74,8 +77,8 @@ const BROKER_MEMBERS = {
   object: ['mq', 'opts', 'clients'],
 }
 const CLIENT_MEMBERS = {
-  function: ['_eos', 'deliver0', 'deliverQoS', 'waitForDrain', 'pause', 'resume'],
-  number: ['_parsingBatch'],
+  function: ['_eos', 'deliver0', 'deliverQoS', 'waitForDrain', '_handleDrainTimeout', 'pause', 'resume'],
+  number: ['_parsingBatch', '_keepaliveInterval'],
   boolean: ['connackSent'],
   object: ['_parser', '_keepaliveTimer', '_drainTimer', '_will', 'will', 'subscriptions', '_connectTimer'],
 }

@@ -1,6 +1,7 @@
 /** The shared suite, and the cases that concern only aedes. */
+import { promisify } from 'node:util'
 import { expect, jest } from '@jest/globals'
-import { test } from '@base-kv/sim/stores'
+import { sleep, test } from '@base-kv/sim/stores'
 import { retainedSuite } from '../../../mqtt/mqtt-engine/test/suites/retained.ts'
 import { type Broker, publish, startHost, startServices } from './brokers.ts'
 
@@ -38,4 +39,23 @@ test('overridden retained methods are still called', async () => {
   pub.send(publish('live'))
   expect(await sub.payloadsUpTo('live')).toEqual(['stored value', 'live'])
   expect(one.errors).toEqual(['no leader'])
+})
+
+test("the application's message expires in queues and as a retained message", async () => {
+  const stores = await startServices()
+  const one = await stores.broker()
+  await (await subscriber(one, 'absent', false)).disconnect()
+  for (const [topic, messageExpiryInterval] of [
+    ['a/brief', 5],
+    ['a/lasting', 600],
+  ] as const) {
+    const packet = { cmd: 'publish', topic, payload: topic, qos: 1, retain: true, dup: false } as const
+    await promisify(one.aedes.publish)({ ...packet, properties: { messageExpiryInterval } })
+  }
+  await sleep(10_000)
+  stores.inbox.time.nowMs = stores.retain.time.nowMs = Date.now()
+  for (const sub of [await one.connect('absent', { clean: false }), await subscriber(one, 'new', true)]) {
+    await sleep(1_000)
+    expect(sub.all('publish').map(({ topic }) => topic)).toEqual(['a/lasting'])
+  }
 })

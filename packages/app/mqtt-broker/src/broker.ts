@@ -172,7 +172,7 @@ export class Broker {
   #serve(stream: Duplex, socket: Socket, transport: string): void {
     this.#peers.set(stream, { address: socket.remoteAddress, port: socket.remotePort, transport, socket })
     this.#clientCas.admit(socket)
-    this.#server?.handle(stream, socket)
+    this.#server?.handle(stream)
     this.#admission.awaitConnect(stream, socket)
   }
 

@@ -184,8 +184,8 @@ export const brokerSchema: readonly SettingSpec[] = [
   integer(
     'mqtt.drainTimeoutMs',
     [100, 3_600_000],
-    10_000,
-    'The broker disconnects a client that has stopped reading: one whose socket takes no bytes, and that acknowledges no message, for this long.',
+    60_000,
+    'The broker disconnects a client that has stopped reading: one whose socket takes no bytes, and that acknowledges no message, for this long and for one and a half of its keep-alive intervals.',
   ),
   ...nodeSchema.filter(({ key }) => key === 'log.level'),
 ]

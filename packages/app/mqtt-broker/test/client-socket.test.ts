@@ -1,7 +1,7 @@
 /** How a client's socket writes a large payload. */
 import { Duplex } from 'node:stream'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { afterEach, expect, jest, test } from '@jest/globals'
+import { expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit'
 import { ClientSocket } from '../src/server/client-socket.ts'
 import { WriteTurns } from '../src/server/write-turns.ts'
@@ -10,14 +10,9 @@ const MIB = 1024 * 1024
 const TIMEOUT_MS = 60_000
 const image = [Buffer.from('head'), Buffer.alloc(MIB, 'image')] as const
 
-afterEach(() => void jest.useRealTimers())
-
-function open(
-  write: Duplex['_write'],
-  { turns = new WriteTurns(), transport = undefined as Duplex | undefined, timedOut = () => {} } = {},
-) {
+function open(write: Duplex['_write'], { turns }: { turns: WriteTurns }) {
   const stream = new Duplex({ read() {}, write })
-  return new ClientSocket({ drainTimeoutMs: TIMEOUT_MS }, { stream, transport: transport ?? stream, turns, timedOut })
+  return new ClientSocket({ drainTimeoutMs: TIMEOUT_MS }, { stream, turns, timedOut() {} })
 }
 
 test('a broadcast to sockets that take everything at once leaves the event loop its turns', async () => {
@@ -44,23 +39,4 @@ test('a packet follows a large payload that is waiting for its turn', async () =
   await new Promise<void>((resolve) => socket.write(Buffer.from('tail'), resolve))
   await nextTurn()
   expect(Buffer.concat(chunks).equals(Buffer.concat([...image, Buffer.from('tail')]))).toBe(true)
-})
-
-const onLinux = process.platform === 'linux' ? test : test.skip
-
-onLinux('a full stream times out only once the send queue of its transport stops shrinking (needs Linux)', async () => {
-  let queuedBytes = MIB
-  const ioctl = jest.fn((_fd: number, _request: number, result: Int32Array) => ((result[0] = queuedBytes), 0))
-  jest.unstable_mockModule('koffi', () => ({ default: { load: () => ({ func: () => ioctl }) } }))
-  jest.useFakeTimers({ doNotFake: ['nextTick', 'queueMicrotask', 'setImmediate'] })
-  const [transport, timedOut] = [Object.assign(new Duplex(), { _handle: { fd: 7 } }), jest.fn()]
-  open(() => {}, { transport, timedOut }).write(image)
-  for (let step = 0; step < 6; step++, queuedBytes--) {
-    await jest.advanceTimersByTimeAsync(TIMEOUT_MS / 2)
-    // The first sample waits for koffi to load.
-    for (let turn = 0; ioctl.mock.calls.length === 0 && turn < 1_000; turn++) await nextTurn()
-  }
-  expect(timedOut).not.toHaveBeenCalled()
-  await jest.advanceTimersByTimeAsync(1.5 * TIMEOUT_MS)
-  expect(timedOut).toHaveBeenCalledTimes(1)
 })

@@ -22,7 +22,6 @@ export type { ReadProperties } from './packets/properties.ts'
 export * from './packets/reasons.ts'
 export { retainedMessage, RetainedMessages } from './retained/retained-messages.ts'
 export { isPermanent } from './retry.ts'
-export { watchSendQueue } from './send-queue.ts'
 export type { AttachedSession } from './sessions/session-life.ts'
 export {
   type SessionOptions,

@@ -75,14 +75,12 @@ export class ClientLink implements Link, ServerClient {
   #hasEarlyPackets = false
   #deferredClose: (() => void) | null = null
 
-  /** @param transport the socket that carries the stream */
-  constructor(stream: Duplex, transport: Duplex, options: ServerOptions, deps: ClientLinkDeps) {
+  constructor(stream: Duplex, options: ServerOptions, deps: ClientLinkDeps) {
     this.stream = stream
     this.#options = options
     this.#deps = deps
     this.#socket = new ClientSocket(options, {
       stream,
-      transport,
       turns: deps.turns,
       timedOut: (error) => this.fail(error),
     })
@@ -130,6 +128,8 @@ export class ClientLink implements Link, ServerClient {
     const timeOut = (): void => this.fail(reasonError(Reason.keepAliveTimeout, 'keep alive timeout'))
     // [MQTT-3.1.2-24]
     this.#keepAliveTimer = setTimeout(timeOut, seconds * 1_500 + 1)
+    // The kernel reports room only after a large part of its buffers has been read, so a slow reader can look stalled for long.
+    this.#socket.raiseDrainTimeout(seconds * 1_500)
   }
 
   intercept(handlers: LinkHandlers): void {

@@ -1,7 +1,7 @@
 /** Writes to one client's stream, and closes it. */
 import type { Duplex } from 'node:stream'
 import { SlidingList } from '@base-kv/base'
-import { Reason, reasonError, watchSendQueue } from '@base-kv/mqtt-engine'
+import { Reason, reasonError } from '@base-kv/mqtt-engine'
 import type { Encoded } from './packet-encoder.ts'
 import type { WriteTurns } from './write-turns.ts'
 
@@ -22,22 +22,19 @@ export function ignoreWriteErrors(stream: Duplex): void {
 
 export interface ClientSocketDeps {
   readonly stream: Duplex
-  /** The socket that carries the stream. */
-  readonly transport: Duplex
   readonly turns: WriteTurns
   timedOut(error: Error): void
 }
 
 export class ClientSocket {
   readonly #stream: Duplex
-  readonly #drainTimeoutMs: number
+  #drainTimeoutMs: number
   readonly #deps: ClientSocketDeps
   /** What the stream has had no room for. It is written after the stream has drained. */
   readonly #pieces = new SlidingList<Uint8Array>()
   #whenDrained: (() => void)[] = []
-  /** Both run while the stream is full. */
+  /** Runs while the stream is full. */
   #drainTimer: NodeJS.Timeout | undefined
-  #progressTimer: NodeJS.Timeout | undefined
   #isClosed = false
 
   constructor({ drainTimeoutMs }: { readonly drainTimeoutMs: number }, deps: ClientSocketDeps) {
@@ -71,7 +68,11 @@ export class ClientSocket {
     if (this.#drainTimer) return
     const timeOut = (): void => this.#deps.timedOut(reasonError(Reason.quotaExceeded, 'drain timeout'))
     this.#drainTimer = setTimeout(timeOut, this.#drainTimeoutMs).unref()
-    this.#progressTimer = watchSendQueue(this.#deps.transport, this.#drainTimeoutMs, () => this.refreshDrainTimeout())
+  }
+
+  /** Takes effect when the stream next becomes full. */
+  raiseDrainTimeout(atLeastMs: number): void {
+    this.#drainTimeoutMs = Math.max(this.#drainTimeoutMs, atLeastMs)
   }
 
   refreshDrainTimeout(): void {
@@ -113,8 +114,7 @@ export class ClientSocket {
 
   #drained(): void {
     clearTimeout(this.#drainTimer)
-    clearInterval(this.#progressTimer)
-    this.#drainTimer = this.#progressTimer = undefined
+    this.#drainTimer = undefined
     for (const done of this.#whenDrained.splice(0)) queueMicrotask(done)
   }
 }

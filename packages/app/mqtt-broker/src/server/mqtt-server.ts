@@ -149,13 +149,10 @@ export class MqttServer {
     this.#heartbeat = setInterval(() => void this.#announce('heartbeat', id), heartbeatMs)
   }
 
-  /**
-   * The caller must close a stream that does not send CONNECT in time.
-   * @param transport the socket that carries the stream
-   */
-  handle(stream: Duplex, transport: Duplex = stream): void {
+  /** The caller must close a stream that does not send CONNECT in time. */
+  handle(stream: Duplex): void {
     if (this.#isClosed) stream.destroy()
-    else this.#links.add(new ClientLink(stream, transport, this.#options, this.#linkDeps))
+    else this.#links.add(new ClientLink(stream, this.#options, this.#linkDeps))
   }
 
   /** Disconnects the clients, publishes what they had sent, and then their wills. */

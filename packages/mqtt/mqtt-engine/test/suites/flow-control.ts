@@ -75,6 +75,24 @@ export function flowControlSuite(startServices: StartServices): void {
     await until('it is disconnected', () => one.errors.includes('drain timeout'))
   })
 
+  test.each([
+    [1, 3_000],
+    [20, 30_000],
+  ])('with a keep-alive of %i s, a socket may stay full for %i ms', async (keepalive, timeoutMs) => {
+    const one = await (await startServices()).broker({ drainTimeoutMs: 3_000 })
+    await storeRetained(one, 300, 0, 'x'.repeat(2_000))
+    const sub = await one.connect('sub', { ...clean, keepalive })
+    const pingFor = async (ms: number) => {
+      for (; ms > 0 && one.errors.length === 0; ms -= 500, await sleep(500)) sub.send({ cmd: 'pingreq' })
+    }
+    sub.socket.pause()
+    sub.send(subscribe('d/#', 0))
+    await pingFor(timeoutMs - 500)
+    expect(one.errors).toEqual([])
+    await pingFor(2_000)
+    expect(one.errors).toContain('drain timeout')
+  })
+
   test.each(['unsubscribe', 'disconnect'])('%s ends the retained messages', async (cmd) => {
     const one = await (await startServices()).broker()
     await storeRetained(one, 1_500, 1)
