@@ -4,10 +4,8 @@
  * opens on a signal.
  */
 import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import type { Child } from './children.ts'
 import { anonymousBytes } from './process-stat.ts'
-import { CLONE } from './suite-run.ts'
 import { until } from './until.ts'
 
 /** The environment for such a node. The inspector opens only on the signal. */
@@ -15,9 +13,8 @@ export const anyDebugPort = { NODE_OPTIONS: '--inspect-port=0' } as const
 
 const OPENS_WITHIN_MS = 10_000
 
-/** The MQTT engine already depends on koffi. */
-const TRIM = `process.getBuiltinModule('module').createRequire(${JSON.stringify(join(CLONE, 'packages/mqtt/mqtt-engine/package.json'))})('koffi')
-  .load('libc.so.6').func('int malloc_trim(size_t)')(0)`
+const TRIM = `process.getBuiltinModule('node:ffi')
+  .dlopen('libc.so.6', { malloc_trim: { arguments: ['uint64'], return: 'int32' } }).functions.malloc_trim(0n)`
 const CLOSE = `setTimeout(() => process.getBuiltinModule('inspector').close(), 50); 0`
 
 export async function keptBytes({ pid, logFile }: Child): Promise<number> {
