@@ -77,7 +77,6 @@ for (const [folder, spec] of Object.entries(packages)) {
       // Without it, Jest stops at this manifest when it looks for a configuration.
       jest: hasUnitTests(dir) ? '../../../jest.config.mjs' : undefined,
       dependencies,
-      optionalDependencies: spec.optional && Object.fromEntries(spec.optional.map(pinned)),
       peerDependencies: spec.peers,
       // npm would install a required peer, even one that the package does not load.
       peerDependenciesMeta:

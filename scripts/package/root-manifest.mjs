@@ -10,7 +10,6 @@ import { commonJsLibraries, folderOf, libraries, shipped, workspaces } from './w
 export function derivedFields(versions) {
   const specs = [...shipped].flatMap((folder) => workspaces[folder] ?? [])
   const dependencies = specs.flatMap(({ npm = [] }) => npm).sort((a, b) => a.localeCompare(b, 'en'))
-  const optional = specs.flatMap((spec) => spec.optional ?? [])
   const peers = specs.flatMap((spec) => Object.entries(spec.peers ?? {}))
   const names = Object.keys(libraries)
   const client = entryPoint('client')
@@ -27,7 +26,6 @@ export function derivedFields(versions) {
     typesVersions: { '*': Object.fromEntries(names.map((name) => [name, [entryPoint(name).types]])) },
     // A dependency that is also a peer has the peer's range, so that npm uses the project's own version.
     dependencies: Object.fromEntries(dependencies.map((name) => [name, new Map(peers).get(name) ?? versions[name]])),
-    optionalDependencies: Object.fromEntries(optional.map((name) => [name, versions[name]])),
     ...(peers.length > 0 && {
       peerDependencies: Object.fromEntries(peers),
       // Only the users of an adapter need its peer.

@@ -4,7 +4,7 @@
 import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 
-/** @typedef {{ imports: string[], npm?: string[], optional?: string[], peers?: Record<string, string>, files?: string[], entries?: Record<string, string> }} Workspace */
+/** @typedef {{ imports: string[], npm?: string[], peers?: Record<string, string>, files?: string[], entries?: Record<string, string> }} Workspace */
 
 /** @type {Record<string, Workspace>} Keyed by the folder under packages/. */
 export const workspaces = JSON.parse(readFileSync(new URL('../../architecture.json', import.meta.url), 'utf8')).packages

@@ -22,7 +22,7 @@ export const writeBundle = () => write(program)
 export const writeSimulator = () => write(simulator)
 
 // Native code is loaded from where it is installed.
-const external = ['koffi', 'level']
+const external = ['level']
 
 async function write({ entry, file, conditions = [] }) {
   const { outputFiles } = await build({

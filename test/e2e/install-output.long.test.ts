@@ -85,9 +85,9 @@ step('the documented global install prints no warning', async () => {
   expect(await user.run(join(user.path, 'global/bin/base-kv'), ['--version'])).toContain(version)
 })
 
-step('with scripts enabled, npm warns at most about the install scripts of three libraries', async () => {
+step('with scripts enabled, npm warns at most about the install scripts of two libraries', async () => {
   const { code, lines } = await user.transcript(`npm install ${tarball}`)
-  const known = /^npm warn install-scripts(?:$| \S| {3}(?:classic-level|koffi|protobufjs)@)/
+  const known = /^npm warn install-scripts(?:$| \S| {3}(?:classic-level|protobufjs)@)/
   expect([code, lines.filter((line) => /warn/.test(line) && !known.test(line))]).toEqual([0, []])
   expect(lines.length).toBeLessThan(10)
 })
