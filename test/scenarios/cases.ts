@@ -14,6 +14,7 @@ export async function loadCases(): Promise<readonly Case[]> {
     ...(await import('./orders.ts')).orders,
     ...(await import('./jobs.ts')).jobs,
     ...(await import('./coordination.ts')).coordination,
+    ...(await import('./expiry.ts')).expiry,
     ...(await import('./sensors.ts')).sensors,
     ...(await import('./fleet.ts')).fleet,
     ...(await import('./growth.ts')).growth,

@@ -17,6 +17,7 @@ import { entryReport } from './entry/entry-report.ts'
 import { runEntryBench } from './entry/entry-suite.ts'
 import { failoverTable, runFailoverBench } from './failover-suite.ts'
 import { fillTable, runFillBench } from './fill-suite.ts'
+import { expiryReport, runExpiryBench } from './expiry-suite.ts'
 import { fleetReport, hasServedFleet } from './fleet/fleet-report.ts'
 import { runFleetBench } from './fleet/fleet-suite.ts'
 import { growthTables, runGrowthBench } from './growth-suite.ts'
@@ -132,6 +133,8 @@ async function measure(
       return pair(await runOverloadBench(options, deps), overloadReport)
     case 'mqtt':
       return pair(await runMqttBench(options, deps), mqttReport)
+    case 'expiry':
+      return pair(await runExpiryBench(options, deps), expiryReport)
     case 'fleet': {
       const results = await runFleetBench(options, deps)
       return [results, fleetReport(results), hasServedFleet(results.phases)]

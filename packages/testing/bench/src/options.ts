@@ -39,7 +39,7 @@ export interface BenchOptions {
   readonly capCores: number
   /** The cap covers all threads of a node, instead of only the JavaScript thread. */
   readonly capsProcess?: true
-  /** Of the suites `defaults`, `elastic`, `disk` and `soak`: the size of the data. */
+  /** Of the suites `defaults`, `elastic`, `disk`, `expiry` and `soak`: the size of the data. */
   readonly megabytes?: number
   /** Of the suite `elastic`: how many nodes the cluster grows to; default 6. */
   readonly grownNodes?: number
@@ -108,15 +108,15 @@ on this machine, with fsync on. Prints the results and writes them to bench/late
   --workload NAME  of --suite sharding: ${workloadNames.join(', ')}; several with commas
                    (default: ${defaultWorkloads.join(', ')})
   --baseline DIR   --suite sharding, entry, failover, disk and mqtt also measure this built checkout, alternately, and print
-                   the ratios; --suite fleet prints a second table; --suite elastic measures it instead; --fill fills it too,
-                   up to 8 GB
+                   the ratios; --suite fleet prints a second table; --suite elastic and expiry measure it instead;
+                   --fill fills it too, up to 8 GB
   --cpu-cap N      percent of a core for each node's JavaScript thread in --suite scale and --suite elastic (default ${CPU_CAP_PERCENT.default})
   --cap-process    these suites cap all threads of a node together (writes bench/SUITE-process.json)
   --one-range      --suite growth keeps the data in one range (writes bench/growth-one-range.json)
   --fill GB        --suite growth stores this much at full speed, and etcd until it has 8 GB on disk
                    (writes bench/growth-fill-NODES.json)
-  --megabytes N    of data in --suite elastic (default 400; at least 13), in the larger data set of --suite defaults
-                   (default 4000; at least 100), or under --memory-limit (default ${diskTarget.dataFactor} times the limit)
+  --megabytes N    of data in --suite elastic (default 400; at least 13), in --suite expiry or the larger data set of
+                   --suite defaults (default 4000; at least 100), or under --memory-limit (default ${diskTarget.dataFactor} times the limit)
   --memory-limit N MiB for each node of --suite disk, including its page cache (default ${MEMORY_LIMIT_MIB.default}; at least ${MEMORY_LIMIT_MIB.min});
                    adds large data, a slow subscriber and replaced nodes to --suite soak (writes bench/soak-large.json)
   --nodes N        of --fill and --suite disk (default 1; 1 to 3; with more, --suite disk writes bench/disk-N.json),
@@ -151,6 +151,7 @@ Examples
   npm run bench -- --only ours --suite overload --seconds 60
   npm run bench -- --only ours --suite services
   npm run bench -- --suite mqtt                      (against aedes on Redis; needs redis-server unless --only ours)
+  npm run bench -- --suite expiry                    (the cost of TTLs and leases, and the delay of expiry with much data)
   npm run bench -- --suite fleet                     (memory and stalls while MQTT devices act together)
   npm run bench -- --only ours --suite backup        (500 MB of data for each of --seconds)
   npm run bench -- --only ours --suite gossip        (some six minutes, half of it simulations of up to 1,000 members)
@@ -161,12 +162,12 @@ Exit codes: 0 measured (targets reached or missed) or skipped, 1 something faile
 /** Flags that only some suites read. Ignoring them elsewhere would measure something other than what was requested. */
 const SUITE_FLAGS = [
   ['workload', 'sharding'],
-  ['baseline', 'sharding', 'entry', 'elastic', 'growth', 'failover', 'mqtt', 'disk', 'fleet'],
+  ['baseline', 'sharding', 'entry', 'elastic', 'growth', 'failover', 'mqtt', 'disk', 'fleet', 'expiry'],
   ['case', 'mqtt'],
   ['sessions', 'mqtt', 'fleet'],
   ['queues', 'fleet'],
   ['fill', 'growth'],
-  ['megabytes', 'defaults', 'elastic', 'disk', 'soak'],
+  ['megabytes', 'defaults', 'elastic', 'disk', 'soak', 'expiry'],
   ['memory-limit', 'disk', 'soak'],
   ['nodes', 'growth', 'elastic', 'disk'],
   ['cap-process', 'scale', 'elastic'],
@@ -297,6 +298,7 @@ const runsAlone = (suite: SuiteName): boolean =>
     'services',
     'mqtt',
     'fleet',
+    'expiry',
     'failover',
     'soak',
   ].includes(suite)

@@ -24,6 +24,8 @@ export interface OurSystem extends System {
   /** `host:port` of the admin API of the node that leads. */
   leaderAdmin(): Promise<string>
   startAgain(): OurSystem
+  /** Starts a node that has ended. `nodes` keeps its earlier process. */
+  startOne(name: string): Child
   /** Starts that many of the remaining spare nodes, by default all. They then join. */
   startSpare(count?: number): readonly Child[]
 }
@@ -86,6 +88,7 @@ export async function startOurs(children: Children, clone: string, options: Ours
     version,
     clone,
     startAgain: start,
+    startOne: startNode,
     startSpare: (wanted = spare) => spares.splice(0, wanted).map(startNode),
   })
   const system = start()
@@ -109,7 +112,7 @@ function connect(
   nodes: readonly Child[],
   endpoints: readonly string[],
   admins: readonly string[],
-): Omit<OurSystem, 'version' | 'startAgain' | 'startSpare'> {
+): Omit<OurSystem, 'version' | 'startAgain' | 'startOne' | 'startSpare'> {
   const client = openClient({ endpoints, timeoutMs: 5_000 })
   async function leader(): Promise<Leader & { readonly admin: string }> {
     for (const node of nodes) node.check()

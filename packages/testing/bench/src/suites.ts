@@ -161,6 +161,7 @@ export const suiteNames = [
   'overload',
   'mqtt',
   'fleet',
+  'expiry',
   'backup',
   'soak',
   'services',
