@@ -448,3 +448,17 @@ tests:
             exp_annotations: { summary: The room for MQTT backlogs on n1 is running short }
       - alertname: BaseKvMqttBacklogRoomLow
         eval_time: 13m
+
+  - interval: 1m
+    input_series:
+      - series: base_kv_expiry_lag_seconds{job="base-kv", instance="n1"}
+        values: 0+20x10
+      # A burst of expired keys takes two minutes to delete.
+      - series: base_kv_expiry_lag_seconds{job="base-kv", instance="n2"}
+        values: 0 0 0 0 0 0 0 0 60 120 0
+    alert_rule_test:
+      - alertname: BaseKvExpiryLagging
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: base-kv, instance: n1 }
+            exp_annotations: { summary: n1 deletes expired keys over 8 s late }

@@ -144,6 +144,13 @@ groups:
         annotations:
           summary: 'The clock of {{ $labels.instance }} differs from the other nodes by 5 s or more'
 
+      - alert: BaseKvExpiryLagging
+        expr: base_kv_expiry_lag_seconds > 8
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} deletes expired keys over 8 s late'
+
       - alert: BaseKvMqttBrokerDown
         expr: min without (instance) (base_kv_mqtt_broker_down) > 0
         for: 1m

@@ -21,7 +21,7 @@ export const kvMetrics = ({
   },
   metric(
     'base_kv_expiry_lag_seconds',
-    'How long the most overdue key in the ranges that this node leads has outlived its TTL',
+    'How long the most overdue key in the ranges that this node leads has outlived its TTL or lease',
     expiryLagMs / 1_000,
   ),
   metric('base_kv_lock_waiters', 'Clients queued for locks in the ranges that this node leads', lockWaiters),

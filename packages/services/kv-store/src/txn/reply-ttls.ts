@@ -1,6 +1,6 @@
 /**
  * Corrects the TTLs in the reply to a transaction. Apply must be deterministic, so it can only subtract the logged time
- * from the stored deadline, whereas keys expire by timers and the voters' clocks. Ordinary gets report those.
+ * from the stored deadline, whereas keys expire by monotonic time and the voters' clocks. Ordinary gets report those.
  */
 import { type Timers } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
