@@ -280,6 +280,7 @@ export class KvRuntime implements KvReplicaDeps {
     }
     this.#tracked.set(range, tracked)
     tracked.grace.observe(range.leader ?? (range.isLeader ? SELF : null), nowMs)
+    if (range.isLeader && !tracked.isLeader) this.#started.expirer.becameLeader()
     tracked.isLeader = range.isLeader
     return tracked
   }

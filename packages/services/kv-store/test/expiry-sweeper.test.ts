@@ -1,6 +1,6 @@
 /** What expiry costs, and what it leaves in the index, on simulated nodes. Stale reads show what the sweeper has done by itself. */
 import { expect, jest } from '@jest/globals'
-import { noBalancers, sleep, startNodes, test } from '@base-kv/sim/nodes'
+import { lead, noBalancers, sleep, splitAt, startNodes, test } from '@base-kv/sim/nodes'
 import { KvReplica } from '../src/kv-replica.ts'
 
 const start = (count: number, options = {}) => startNodes(count, { settings: noBalancers, latencyMs: 1, ...options })
@@ -88,4 +88,60 @@ test('more leases than a node keeps in memory take turns', async () => {
   await client.batch(['lease/0', 'lease/5999'].map((key) => ({ delete: { key } })))
   await sleep(3_500)
   expect(await stored(client, 'of/')).toBe(5_998)
+})
+
+test('the keys of a thousand leases that end together go in a few log entries', async () => {
+  const { client, nodes } = await start(1)
+  const keys = names('lease', 1_000)
+  const { revision } = await putAll(client, keys, { ttlMs: 600_000 })
+  await client.txn({ writes: keys.map((key) => ({ put: { key: `of/${key}`, value: '', lease: { key, revision } } })) })
+  await client.batch(keys.map((key) => ({ delete: { key } })))
+  const before = nodes[0]!.range.applied
+  await sleep(1_500)
+  expect(await stored(client, 'of/')).toBe(0)
+  expect(nodes[0]!.range.applied - before).toBeLessThan(20)
+})
+
+test.each([0, 330, 660])(
+  'a key ends on time although its leader is away for a moment, %i ms into a second',
+  async (ms) => {
+    const cluster = await start(3)
+    const { client, nodes } = cluster
+    await lead(cluster, 'a', nodes[0]!)
+    await client.put('other', '', { ttlMs: 50_000 })
+    await sleep(5_000 + ms)
+    await client.put('a', '', { ttlMs: 3_000 })
+    await sleep(2_900)
+    await lead(cluster, 'a', nodes[1]!)
+    await sleep(300)
+    await lead(cluster, 'a', nodes[0]!)
+    await sleep(5_000)
+    expect(await stored(client, 'a')).toBe(0)
+  },
+)
+
+test('while the index is built, a forwarded command over slow links can read a key with a living lease', async () => {
+  const settings = { ...noBalancers, 'raft.electionTimeoutMs': 1_500 }
+  const cluster = await start(3, { latencyMs: 75, isSteady: true, settings })
+  const { client, nodes } = cluster
+  for (const key of ['g', 'p']) await splitAt(cluster, key)
+  for (const [at, key] of ['a', 'h', 'x'].entries()) await lead(cluster, key, nodes[at]!)
+  await client.put('h', 'v', { lease: await client.lease({ key: 'x', ttlMs: 600_000, keepAlive: false }) })
+  const unbuilt = { isComplete: { value: false }, build: { value: () => new Promise(() => {}) } }
+  Object.defineProperties(nodes[1]!.store.expiryIndex, unbuilt)
+  await sleep(2_000)
+  const result = await client.txn({ checks: [{ key: 'h', value: 'v' }], writes: [{ put: { key: 'a', value: '' } }] })
+  expect(result.succeeded).toBe(true)
+})
+
+test('an increment does not put its key on the agenda again', async () => {
+  const { client, nodes } = await start(1)
+  await client.increment('counter', 1, { ttlMs: 10_000 })
+  await sleep(5_000)
+  await client.increment('counter')
+  await sleep(6_000)
+  const reads = jest.spyOn(nodes[0]!.store.expiryIndex, 'read')
+  await sleep(10_000)
+  expect(reads).not.toHaveBeenCalled()
+  expect(await stored(client, 'counter')).toBe(0)
 })

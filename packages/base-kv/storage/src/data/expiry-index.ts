@@ -37,6 +37,8 @@ export class BufferedExpiryIndex implements ExpiryIndex {
   readonly #deps: ExpiryIndexDeps
   /** All pairs before this engine key have their entries. */
   #builtUpTo: Uint8Array
+  /** The position that `remove` has just removed. A write that keeps the key's lifetime adds it again. */
+  #removed: string | undefined
 
   /**
    * Release 0.8.0 writes pairs without entries. It drops the attachment of the batch number, so a store that it has opened is
@@ -57,12 +59,14 @@ export class BufferedExpiryIndex implements ExpiryIndex {
     const entry = isPlain(stored) ? null : entryOf(key, stored)
     if (!entry) return
     this.#change(entry, storedSize(entry))
-    this.onAdded?.(entry, isNew)
+    if (entry.position !== this.#removed || !isNew) this.onAdded?.(entry, isNew)
+    this.#removed = undefined
   }
 
   remove(key: string, stored: StoredValue): void {
     const entry = isPlain(stored) ? null : entryOf(key, stored)
     if (entry) this.#change(entry, null)
+    this.#removed = entry?.position
   }
 
   async read(from: string, to: string, entriesMax: number): Promise<ExpiryEntry[]> {

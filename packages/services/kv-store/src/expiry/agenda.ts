@@ -2,6 +2,7 @@
  * When to read which part of the expiry index. It covers the next two minutes, and keeps only the first and last position for
  * each tenth of a second, so its size does not depend on the number of keys.
  */
+import { Lane } from '@base-kv/storage'
 
 export const SLOT_MS = 100
 
@@ -27,7 +28,7 @@ export const nameOf = ({ lane, pass }: Stretch): string => pass + lane
 
 export class Agenda {
   /** The stretches whose time has come, by name and oldest first. The caller removes those that it begins to read. */
-  readonly due = new Map<string, Stretch>()
+  readonly due = { ttls: new Map<string, Stretch>(), leases: new Map<string, Stretch>() }
   readonly #slots = new Map<number, Map<string, Stretch>>()
   /** All earlier slots are empty. */
   #nextSlot: number
@@ -39,20 +40,24 @@ export class Agenda {
   /** Takes `stretch` over. */
   add(stretch: Stretch, isDue: boolean): void {
     const slot = Math.max(Math.ceil(stretch.dueMs / SLOT_MS), this.#nextSlot)
-    join(isDue ? this.due : this.#slots.getOrInsertComputed(slot, () => new Map()), stretch)
+    join(isDue ? this.#dueFor(stretch) : this.#slots.getOrInsertComputed(slot, () => new Map()), stretch)
   }
 
   /** Moves the stretches whose time has come to `due`. */
   advance(nowMs: number): void {
     for (; this.#nextSlot * SLOT_MS <= nowMs; this.#nextSlot++) {
-      for (const stretch of this.#slots.get(this.#nextSlot)?.values() ?? []) join(this.due, stretch)
+      for (const stretch of this.#slots.get(this.#nextSlot)?.values() ?? []) join(this.#dueFor(stretch), stretch)
       this.#slots.delete(this.#nextSlot)
     }
   }
 
   hasWorkBefore(timeMs: number): boolean {
     for (let slot = this.#nextSlot; slot * SLOT_MS <= timeMs; slot++) if (this.#slots.has(slot)) return true
-    return this.due.size > 0
+    return this.due.ttls.size + this.due.leases.size > 0
+  }
+
+  #dueFor({ lane }: Stretch): Map<string, Stretch> {
+    return lane.startsWith(Lane.leases) ? this.due.leases : this.due.ttls
   }
 }
 

@@ -43,6 +43,8 @@ export class Expirer {
   readonly #upkeep: IndexUpkeep
   /** The replicas that this node led at the last check, each with its `WriteAges.updates` of that time. */
   #led = new Map<KvReplica, number>()
+  /** The lanes of the leases that requests have found alive since the last check. That is as exact as the regular polls. */
+  readonly #alive = new Set<string>()
   #polledMs = Number.NEGATIVE_INFINITY
   #behindFromMs = Number.NEGATIVE_INFINITY
   #isStopped = false
@@ -74,6 +76,7 @@ export class Expirer {
    */
   check(led: readonly KvReplica[]): void {
     const nowMs = this.#deps.clock.monotonicMs()
+    this.#alive.clear()
     this.#sweeper.leads = led.length > 0
     if (led.some((replica) => this.#led.get(replica) !== replica.ages.updates)) {
       this.#sweeper.examineAgain()
@@ -85,6 +88,11 @@ export class Expirer {
       this.#leases.round().catch(this.#readFailed)
     }
     this.#upkeep.run().catch(this.#readFailed)
+  }
+
+  /** The sweeper has left a range's keys to another leader until now, even if that was only for a moment. */
+  becameLeader(): void {
+    this.#led.clear()
   }
 
   /** @returns whether the next tick should come after one slot, instead of a second */
@@ -115,7 +123,9 @@ export class Expirer {
     const { deadlines, rangeOf } = this.#deps
     const range = entries[0] && rangeOf(entries[0].key)
     if (!range) return null
-    const suspects = entries.filter((one) => one.lease || deadlines.likelyLeftMs(one, range.replica.ages.times) <= 0)
+    const suspects = entries.filter((one) =>
+      one.lease ? !this.#alive.has(one.lane) : deadlines.likelyLeftMs(one, range.replica.ages.times) <= 0,
+    )
     return suspects.length > 0 ? this.#deleteOverdue(suspects, range).catch(notDeleted) : null
   }
 
@@ -140,7 +150,10 @@ export class Expirer {
     if (suspects.some(({ ttlMs }) => ttlMs > MONOTONIC_TTL_MAX_MS)) await clock.sampled()
     const ended = new Set<string>()
     const leases = suspects.flatMap(({ lease }) => lease ?? [])
-    await pollLeases(caller, leases, (_, found) => found.forEach((lease) => ended.add(leaseLane(lease))))
+    await pollLeases(caller, leases, (asked, found) => {
+      for (const lease of found) ended.add(leaseLane(lease))
+      for (const lane of asked.map(leaseLane)) if (!ended.has(lane)) this.#alive.add(lane)
+    })
     const range = rangeOf(suspects[0]?.key ?? '')
     if (!range) return
     const overdue = suspects.filter((one) =>

@@ -1,4 +1,4 @@
-/** The slow background work on the expiry index: building it once, and removing the entries of keys that left without being read. */
+/** The slow background work on the expiry index: building it once, and removing the entries of keys that were replaced without being read. */
 import { type Clock, sleep, type Timers } from '@base-kv/base'
 import type { ExpiryIndex } from '@base-kv/storage'
 import { END, firstIndex, holds, joinOverlapping, type Span, successor } from '../spans.ts'
@@ -9,6 +9,8 @@ const PURGE_PAUSE_FACTOR = 10
 const PAUSE_MAX_MS = 200
 /** A purge reads the whole index. It only frees space, because the sweeper drops outdated entries when they are due. */
 const PURGE_INTERVAL_MS = 600_000
+/** A plain put leaves the entry of the key that it replaces, so all entries are verified this often. */
+const FULL_PURGE_INTERVAL_MS = 86_400_000
 const PAGE_ENTRIES = 1024
 const SPANS_MAX = 1024
 
@@ -24,10 +26,12 @@ export class IndexUpkeep {
   /** Where the index may have outdated entries. */
   #spans: Span[] = []
   #purgedMs = Number.NEGATIVE_INFINITY
+  #fullPurgeMs: number
   #isRunning = false
 
   constructor(deps: IndexUpkeepDeps) {
     this.#deps = deps
+    this.#fullPurgeMs = deps.clock.monotonicMs() + FULL_PURGE_INTERVAL_MS
   }
 
   /** Keys of this span were deleted without being read, or have moved to other stores. */
@@ -45,6 +49,10 @@ export class IndexUpkeep {
     const { clock, index, isStopped } = this.#deps
     if (this.#isRunning) return
     this.#isRunning = true
+    if (clock.monotonicMs() >= this.#fullPurgeMs) {
+      this.#fullPurgeMs = clock.monotonicMs() + FULL_PURGE_INTERVAL_MS
+      this.suspect({ start: '', end: END })
+    }
     try {
       while (!index.isComplete && !isStopped()) await this.#paced(BUILD_PAUSE_FACTOR, () => index.build())
       if (this.#spans.length > 0 && clock.monotonicMs() >= this.#purgedMs + PURGE_INTERVAL_MS) await this.#purge()

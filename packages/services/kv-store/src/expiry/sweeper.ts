@@ -11,7 +11,9 @@ import { MONOTONIC_TTL_MAX_MS } from './quorum-clock.ts'
 
 /** The commands for one page share a log entry, which delays the range's other writes. */
 const PAGE_ENTRIES = 1024
-const LEASES_AT_ONCE = 32
+/** The lanes that are read at once share this many entries. */
+const ENTRIES_AT_ONCE = 4 * PAGE_ENTRIES
+const LEASES_AT_ONCE = 512
 /** A follower's entries are normally gone by then. The time is rounded, so that few reads find the rest. */
 const TIDY_AFTER_MS = 50_000
 const TIDY_ROUNDING_MS = 10_000
@@ -57,7 +59,8 @@ export class Sweeper {
   }
 
   get #unfinished(): Stretch[] {
-    return [...this.#running.values(), ...this.#agenda.due.values()]
+    const { ttls, leases } = this.#agenda.due
+    return [...this.#running.values(), ...ttls.values(), ...leases.values()]
   }
 
   /** Whether there can be work within this time. */
@@ -125,12 +128,15 @@ export class Sweeper {
 
   /** Each lane proceeds by itself, so that a backlog of long TTLs or of one lease delays no other. */
   #start(): void {
-    for (const [name, stretch] of this.#agenda.due) {
-      if (this.#running.has(name)) continue
-      if (this.#running.size >= LEASES_AT_ONCE && stretch.lane.startsWith(Lane.leases)) continue
-      this.#agenda.due.delete(name)
-      this.#running.set(name, stretch)
-      void this.#sweep(stretch)
+    const { ttls, leases } = this.#agenda.due
+    for (const due of [ttls, leases]) {
+      for (const [name, stretch] of due) {
+        if (due === leases && this.#running.size >= LEASES_AT_ONCE) break
+        if (this.#running.has(name)) continue
+        due.delete(name)
+        this.#running.set(name, stretch)
+        void this.#sweep(stretch)
+      }
     }
   }
 
@@ -139,7 +145,11 @@ export class Sweeper {
     const end = successor(stretch.last)
     try {
       while (stretch.first < end && !this.#isStopped) {
-        const page = await index.read(stretch.first, end, PAGE_ENTRIES)
+        const page = await index.read(
+          stretch.first,
+          end,
+          Math.min(PAGE_ENTRIES, Math.ceil(ENTRIES_AT_ONCE / this.#running.size)),
+        )
         const last = page.at(-1)
         if (!last) break
         await this.#examine(stretch.pass === 'tidy' ? await this.#dropOutdated(page) : page, stretch)
