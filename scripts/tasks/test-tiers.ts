@@ -43,6 +43,7 @@ export const slowUnitFiles: readonly string[] = [
     'large-copies',
     'leader-removal',
     'links',
+    'idempotency-window',
     'load-splits',
     'lost-leader',
     'requests-in-flight',

@@ -1,6 +1,6 @@
 /** Idempotency keys on complete nodes. */
 import { expect } from '@jest/globals'
-import { isRetryableIfIdempotent, limits, retry } from '@base-kv/base'
+import { isRetryableIfIdempotent, retry } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { bytes, type ClusterNode, mergeAt, noBalancers, sleep, splitAt, startNodes, test } from '@base-kv/sim/nodes'
 
@@ -54,24 +54,6 @@ test('concurrent repeats are applied once through crashes, splits and merges', a
     await (round % 2 === 1 ? splitAt(c, 'm') : mergeAt(c, 'm'))
     expect(await everywhere('round 1')).toEqual([1, 1, 1])
   }
-})
-
-test('a range whose table is full still tells a new write from a repeat', async () => {
-  const c = await startNodes(1, { settings: noBalancers })
-  const node = await c.leader()
-  // Large responses fill the table with few requests.
-  const responseBytes = 4_000
-  await c.client.put(z, Buffer.alloc(responseBytes))
-  const fill = (share: number) =>
-    Promise.all(
-      Array.from({ length: (share * limits.requestTableBytesMax) / responseBytes }, () =>
-        c.client.txn({ writes: [{ delete: { key: 'b' } }], gets: [z] }),
-      ),
-    )
-  expect(await counted(node, 'Increment', increment, 'evicted')).toBe(1)
-  await fill(1.1)
-  for (const key of ['new', 'new']) expect(await counted(node, 'Increment', increment, key)).toBe(2)
-  expect(await counted(node, 'Increment', increment, 'evicted')).toBe(3)
 })
 
 test('another key or request is another write, and an invalid key is refused', async () => {

@@ -1,6 +1,6 @@
-/** The writer against a real request table, which is small so that it is soon full. */
+/** The writer against a range without idempotency records. Its request table is real, and small so that it is soon full. */
 import { expect, test } from '@jest/globals'
-import { KvError } from '@base-kv/base'
+import { KEYED_WRITE_SEEN, KvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { RpcChannel } from '@base-kv/rpc'
 import { RequestTable } from '../../range/src/apply/request-table.ts'
@@ -16,6 +16,8 @@ class TestRange {
   value = 0
   attempts = 0
   keepsAnswers = true
+  /** Such a leader does not know `KEYED_WRITE_SEEN`. */
+  isRelease080 = false
   /** For the next attempts: each may call `apply`, and runs in the same log entry. */
   readonly script: ((apply: () => Uint8Array | KvError, id: RequestId) => Uint8Array | KvError)[] = []
 
@@ -47,7 +49,8 @@ class TestRange {
   increment(sequence = 2 ** 53 - 1): Promise<number> {
     const unary = async (_path: string, frame: Uint8Array) => {
       const op = v1.RawPipelineRequest.decode(frame).ops[0]!
-      const id = { client: clientIdFromHex(CLIENT)!, sequence: op.sequence!, seen: op.seen!, isRetry: op.retry! }
+      const seen = op.seen === KEYED_WRITE_SEEN && !this.isRelease080 ? 0 : op.seen!
+      const id = { client: clientIdFromHex(CLIENT)!, sequence: op.sequence!, seen, isRetry: op.retry! }
       this.attempts++
       const isOld = this.table.isOld(id.seen)
       const answer = (this.script.shift() ?? ((apply) => apply()))(() => this.apply(id), id)
@@ -83,6 +86,7 @@ function lost(apply: () => unknown): never {
 test.each([
   ['with room', () => new TestRange(10_000), 1],
   ['that is full', () => fullRange(), 2],
+  ['at a leader of release 0.8.0', () => Object.assign(fullRange(), { isRelease080: true }), 3],
   ['shorter than a log entry', () => fullRange(2_000), 4],
 ])('a table %s applies a write once', async (_, create, attempts) => {
   const range = create()

@@ -34,6 +34,9 @@ export const replayLevels = {
   backlogs: 5,
   /** The requests that a merge adds to a deduplication table do not evict those that it had. */
   mergeKeepsRequests: 5,
+
+  /** kv.store: a write with an idempotency key gets a record of its own. Its leader marks it in the log. */
+  idempotencyRecords: 6,
 } as const
 
 /** The level of a range or store. Protobuf decodes a missing one as 0. */

@@ -7,7 +7,7 @@
  *
  * The parts share a `ReplicaContext` and reach the store through `RangeDeps`.
  */
-import type { Boundary, LogIndex, RangeId, StoreId } from '@base-kv/base'
+import { type Boundary, KEYED_WRITE_SEEN, KvError, type LogIndex, type RangeId, type StoreId } from '@base-kv/base'
 import { FIRST_LEVEL, type RangeVersion, type ReplicaDescriptor } from '@base-kv/landscape'
 import type { Member } from '@base-kv/raft'
 import type { FoundRange } from '@base-kv/storage'
@@ -67,9 +67,21 @@ export class Range {
       done(refusal, null)
       return
     }
+    const loggedId = requestId?.seen === KEYED_WRITE_SEEN ? this.#keyedId(kind, body, requestId) : (requestId ?? null)
+    if (loggedId instanceof KvError) {
+      done(loggedId, null)
+      return
+    }
     // The coprocessor has only examined the client's input so far. From here on, the replica changes.
-    const command = { kind, body: service.complete(kind, body), requestId: requestId ?? null }
+    const command = { kind, body: service.complete(kind, body), requestId: loggedId }
     crashOnBug(() => this.#collect(command, done))
+  }
+
+  /** A range that keeps no idempotency records searches its whole request table instead. */
+  #keyedId(kind: number, body: Uint8Array, id: RequestId): RequestId | KvError {
+    const keepUntilMs = this.#context.machine.service.keepUntilMs(kind, body)
+    if (keepUntilMs instanceof KvError) return keepUntilMs
+    return keepUntilMs === null ? { ...id, seen: 0 } : { ...id, seen: 0, keepUntilMs }
   }
 
   #collect(command: Command, done: Done): void {

@@ -79,8 +79,9 @@ async function rest(stream: AsyncGenerator<SnapshotPart>): Promise<string[]> {
   return found
 }
 
-const LOCAL = KEYS.map((key) => `local ${key}`)
-const WHOLE = [...KEYS.map((key) => `user ${key}`), ...LOCAL]
+const RECORDS = KEYS.map((key) => `idempotency ${key}`)
+const AFTER_USER = [...KEYS.map((key) => `local ${key}`), ...RECORDS]
+const WHOLE = [...KEYS.map((key) => `user ${key}`), ...AFTER_USER]
 const settled = () => new Promise((resolve) => setImmediate(resolve))
 
 describe('outgoing snapshots', () => {
@@ -167,10 +168,11 @@ describe('outgoing snapshots', () => {
 describe('a reader that names a view', () => {
   test('resumes after its position, in either key space', async () => {
     for (const [resume, expected] of [
-      [behind('b'), ['user c', 'user d', ...LOCAL]],
-      [behind('d'), LOCAL],
-      [{ ...behind('c'), position: { space: 'local', key: Buffer.from('c') } }, ['local d']],
-      [{ ...behind('d'), position: { space: 'local', key: Buffer.from('d') } }, []],
+      [behind('b'), ['user c', 'user d', ...AFTER_USER]],
+      [behind('d'), AFTER_USER],
+      [{ ...behind('c'), position: { space: 'local', key: Buffer.from('c') } }, ['local d', ...RECORDS]],
+      [{ ...behind('d'), position: { space: 'local', key: Buffer.from('d') } }, RECORDS],
+      [{ ...behind('c'), position: { space: 'idempotency', key: Buffer.from('c') } }, ['idempotency d']],
     ] as const) {
       const sender = new Sender()
       const view = new View()
@@ -188,7 +190,7 @@ describe('a reader that names a view', () => {
     await next.next()
     await expect(cut.next()).rejects.toMatchObject({ code: 'TryLater' })
     expect([sender.out.count, view.closed]).toEqual([1, 0])
-    expect(await rest(next)).toEqual(['user c', 'user d', ...LOCAL])
+    expect(await rest(next)).toEqual(['user c', 'user d', ...AFTER_USER])
     expect([sender.out.count, view.closed]).toEqual([0, 1])
   })
 

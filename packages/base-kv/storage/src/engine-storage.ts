@@ -3,6 +3,7 @@ import { assert, killPoint, KvError, limits, type RangeId, type ReplicaId } from
 import { BatchNumber, checkFormat, lostTail } from './batch-number.ts'
 import { recoverData } from './data/data-recovery.ts'
 import { dataKeys, slotRange } from './data/data-keys.ts'
+import { allSegments } from './data/range-record.ts'
 import { BufferedDataStore } from './data/data-store.ts'
 import { joinProvenance } from './data/provenance.ts'
 import { FORMAT_VERSION, missingIdentity, OPENING_LEVEL, withLevel } from './identity.ts'
@@ -208,7 +209,7 @@ export class EngineStorage implements Storage {
     if (range === undefined) return this.#compact([dataKeys.slots])
     const stored = this.data.stored(range)
     if (stored === undefined) throw new KvError('NotFound', `no data of range ${range} on this store`)
-    const slices = stored.segments.map(({ slot, boundary }) => slotRange(slot, boundary.start, boundary.end))
+    const slices = allSegments(stored).map(({ slot, boundary }) => slotRange(slot, boundary.start, boundary.end))
     return this.#compact([...slices, slotRange(stored.localSlot, null, null)])
   }
 

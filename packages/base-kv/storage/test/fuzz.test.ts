@@ -37,6 +37,7 @@ const stored = {
   record: record(9, 2, 'state'),
   segments: [{ boundary: wholeKeySpace, slot: 3 }],
   localSlot: 4,
+  idempotencySegments: [{ boundary: wholeKeySpace, slot: 9 }],
   provenance: [SELF.store],
 }
 

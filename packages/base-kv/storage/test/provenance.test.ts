@@ -13,6 +13,7 @@ test('a range record begins as in earlier releases, and one of theirs has an unk
     record: { ...record(1, 1), state: Uint8Array.of(7) },
     segments: [{ slot: 2, boundary: wholeKeySpace }],
     localSlot: 3,
+    idempotencySegments: [],
     provenance: [SELF.store, OTHER.store],
   }
   const u64 = (value: number): string => value.toString(16).padStart(16, '0')

@@ -81,6 +81,8 @@ export const limits = {
   /** Page size of the deduplication table, and the largest response it stores. */
   requestPageBytes: 4 * KIB,
   requestAnswerBytesMax: 4 * KIB,
+  /** A write with an idempotency key is remembered for at least this long. */
+  idempotencyWindowMs: 3_600_000,
   /** Reads of one range waiting for a ReadIndex round. */
   pendingReadsMax: 16 * KIB,
   /**

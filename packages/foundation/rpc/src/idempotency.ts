@@ -3,7 +3,7 @@
  * its write once. docs/internals/exactly-once.md explains the protocol.
  */
 import { createHash } from 'node:crypto'
-import { KvError, limits } from '@base-kv/base'
+import { KEYED_WRITE_SEEN, KvError, limits } from '@base-kv/base'
 
 const KEY_CHARS_MAX = 255
 /** A search is repeated only if the range has evicted most of its table meanwhile. */
@@ -51,9 +51,13 @@ export function deriveWriteId({ key: given, owner, head, body }: KeyedRequest): 
   return { client: client.slice(0, 32), sequence: Number(digest.readBigUInt64BE(1) >> 11n) || 1 }
 }
 
+/** Whether `send` must repeat its attempt with `seen` 0. A leader of release 0.8.0 takes `KEYED_WRITE_SEEN` for a stale position. */
+export const needsPlainSearch = (seen: number, error: KvError, position: number | null | undefined): boolean =>
+  seen === KEYED_WRITE_SEEN && error.code === 'TryLater' && position != null
+
 /**
- * Applies a write unless its range has recorded it. The `seen` of an earlier attempt is unknown, so this first searches the
- * range's whole table.
+ * Applies a write unless its range has recorded it. A range with idempotency records does that at the first attempt. Below
+ * feature level 6, that attempt only searches the whole request table, because the `seen` of an earlier request is unknown.
  * @param send sends the write as a retry, and returns the reply, or the range's position if `seen` is below its horizon
  * @throws KvError
  */
@@ -61,7 +65,7 @@ export async function writeOnce(send: (seen: number) => Promise<Uint8Array | num
   // Invariant: the range reported this position before the next search.
   let earlier = 0
   for (let searches = 0; searches < SEARCHES_MAX; searches++) {
-    const searched = await send(0)
+    const searched = await send(KEYED_WRITE_SEEN)
     if (typeof searched !== 'number') return searched
     // The position is that after the search's log entry, which may also have applied a concurrent repeat.
     const result = await send(Math.max(earlier, searched - limits.entryCommandsMax))

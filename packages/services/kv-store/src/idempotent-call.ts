@@ -2,9 +2,9 @@
  * Executes a unary write that has the metadata `idempotency-key`. The caller retries it, as it does any unary call. The node
  * repeats it only if it has stopped waiting for a replaced leader, whose answer might still have come.
  */
-import { assert, KvError, toKvError } from '@base-kv/base'
+import { assert, isSearch, KvError, toKvError } from '@base-kv/base'
 import { clientIdFromHex } from '@base-kv/range'
-import { ANONYMOUS, type CallContext, deriveWriteId, type UnaryReply, writeOnce } from '@base-kv/rpc'
+import { ANONYMOUS, type CallContext, deriveWriteId, needsPlainSearch, type UnaryReply, writeOnce } from '@base-kv/rpc'
 import { type GatewayReply, type GatewayRequest, LeaderReplaced } from '@base-kv/server'
 import { EMPTY } from './kv-commands.ts'
 
@@ -31,8 +31,9 @@ export function executeOnce(
       execute({ ...request, requestId }, (error, response = EMPTY, position) => {
         if (!error) resolve(response)
         else if (error instanceof LeaderReplaced) resolve(send(seen, true))
+        else if (needsPlainSearch(seen, error, position)) resolve(send(0, mayBeApplied))
         // With a `seen` that was valid, the table may have evicted this very write.
-        else if (error.reason === 'belowHorizon' && position !== undefined && !(mayBeApplied && seen > 0))
+        else if (error.reason === 'belowHorizon' && position !== undefined && (!mayBeApplied || isSearch(seen)))
           resolve(position)
         else if (mayBeApplied && error.applied === 'no') reject(new LeaderReplaced())
         else reject(error)

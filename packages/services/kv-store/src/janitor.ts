@@ -1,5 +1,8 @@
-/** Cleans up after coordinators and watchers that have gone: resolves old intents and decisions, and drops lapsed feeds. */
-import type { Clock } from '@base-kv/base'
+/**
+ * Cleans up after coordinators and watchers that have gone: resolves old intents and decisions, and drops lapsed feeds. It also
+ * starts the sweeps of idempotency records.
+ */
+import { type Clock, Semaphore } from '@base-kv/base'
 import { type Caller, retryLater } from './caller.ts'
 import type { KvReplica } from './kv-replica.ts'
 import { spanId } from './spans.ts'
@@ -13,6 +16,7 @@ const ABANDONED_AFTER_MS = 900
 const TASKS_MAX = 1024
 /** Tasks that wait for a range without a quorum fail repeatedly. They must leave room for the others. */
 const RETRIES_MAX = 256
+const RECORD_SWEEPS_MAX = 2
 
 interface Seen {
   readonly sinceMs: number
@@ -29,6 +33,7 @@ export class Janitor {
   readonly #deps: JanitorDeps
   #seen = new Map<string, Seen>()
   readonly #running = new Set<string>()
+  readonly #recordSweeps = new Semaphore({ limit: RECORD_SWEEPS_MAX })
 
   constructor(deps: JanitorDeps) {
     this.#deps = deps
@@ -46,7 +51,7 @@ export class Janitor {
       if (nowMs - state.sinceMs >= ageMs && !this.#running.has(name)) due.push({ name, state, task })
     }
     for (const replica of replicas) {
-      const { state, span } = replica
+      const { state, span, idempotency } = replica
       for (const decision of state.txns.decisions) {
         whenOlder(`decision ${txnName(decision.id)}`, ABANDONED_AFTER_MS, () =>
           decision.revision > 0 ? coordinator.complete(decision) : coordinator.resolve(decision.id, []),
@@ -59,6 +64,7 @@ export class Janitor {
         )
       }
       dropLapsedFeeds(replica, caller, whenOlder)
+      if (idempotency.takeSweep()) this.#recordSweeps.run(() => idempotency.sweep(caller)).catch(retryLater)
     }
     this.#seen = seen
     for (const { name, state, task } of due.sort((a, b) => (a.state.triedMs ?? 0) - (b.state.triedMs ?? 0))) {

@@ -31,6 +31,7 @@ export const KvCommand = {
   increment: 16,
   /** A prepare with span checks or increments. */
   prepareLevel4: 17,
+  expireIdempotencyRecords: 19,
 } as const
 
 /** Those for a range are defined in kv-queries.ts. Clients send only `get` and `scan`. */

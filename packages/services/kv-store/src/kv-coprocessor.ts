@@ -36,10 +36,10 @@ export class KvCoprocessor implements Coprocessor {
     return coprocessor.#replica
   }
 
-  reset(_boundary: Boundary, { state, records }: ResetRange): void {
+  reset(_boundary: Boundary, { state, records, idempotencyRecords }: ResetRange): void {
     this.close()
     if (!records) return
-    this.#replica = new KvReplica(state, records, this.#deps)
+    this.#replica = new KvReplica(state, records, idempotencyRecords, this.#deps)
     this.#deps.opened(this.#replica)
   }
 
@@ -51,6 +51,15 @@ export class KvCoprocessor implements Coprocessor {
 
   complete(kind: number, body: Uint8Array): Uint8Array {
     return this.#replica?.complete(kind, body) ?? body
+  }
+
+  keepUntilMs(kind: number, body: Uint8Array): number | KvError | null {
+    return this.#replica?.idempotency.keepUntilMs(kind, body) ?? null
+  }
+
+  homeKey(kind: number, body: Uint8Array): string | KvError {
+    assert(this.#replica, 'a range with idempotency records is above level 1')
+    return this.#replica.idempotency.homeKey(kind, body)
   }
 
   /** Limits the values that one entry reads: applying it must not stall the node past an election timeout. */

@@ -1,7 +1,7 @@
 /** A replica between two resets: its replicated state, the queries that wait at it, and what its leader admits. */
 import { type Clock, KvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
-import { type RangeReader, type RangeWriter, type ServiceRecords } from '@base-kv/range'
+import { type IdempotencyRecords, type RangeReader, type RangeWriter, type ServiceRecords } from '@base-kv/range'
 import { Blocked } from '@base-kv/server'
 import type { PairMeta } from '@base-kv/storage'
 import { BlockedReads } from './blocked-reads.ts'
@@ -12,6 +12,7 @@ import type { Expirer } from './expiry/expirer.ts'
 import { OverdueKeys } from './expiry/overdue-keys.ts'
 import { MONOTONIC_TTL_MAX_MS, type QuorumClock } from './expiry/quorum-clock.ts'
 import { WriteAges, type WriteAgesDeps } from './expiry/write-ages.ts'
+import { IdempotencyWindow } from './idempotency-window.ts'
 import { KvCommand, outside } from './kv-commands.ts'
 import type { LockQueues } from './locks/lock-queues.ts'
 import { holds, type Span, successor, toKey, toSpan } from './spans.ts'
@@ -52,6 +53,7 @@ export class KvReplica {
   readonly cleanup: DeferredCleanup
   readonly ages: WriteAges
   readonly overdue: OverdueKeys
+  readonly idempotency: IdempotencyWindow
   isClosed = false
   readonly #deps: KvReplicaDeps
   readonly #leader: Leader
@@ -61,11 +63,13 @@ export class KvReplica {
   #releases = 0
 
   /** @throws KvError Corrupt */
-  constructor(reader: RangeReader, records: ServiceRecords, deps: KvReplicaDeps) {
+  constructor(reader: RangeReader, records: ServiceRecords, keyed: IdempotencyRecords, deps: KvReplicaDeps) {
     this.reader = reader
     this.span = toSpan(reader.boundary)
     this.#deps = deps
     this.polls = new ReplicaPolls(this, deps)
+    const voters = () => deps.quorumClock(this)
+    this.idempotency = new IdempotencyWindow(this, { clock: deps.clock, timers: deps.timers, records: keyed, voters })
     this.state = new KvState(records, {
       span: this.span,
       floor: () => reader.floor,

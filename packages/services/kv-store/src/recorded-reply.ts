@@ -2,7 +2,8 @@
  * A range recognises the repeat of a write only when it applies it. An ended lease, a failed prepare, a lock or a full disk
  * can refuse the repeat before that, so the node then looks its request ID up. See docs/internals/exactly-once.md.
  */
-import { KvError } from '@base-kv/base'
+import { isSearch, KvError } from '@base-kv/base'
+import { needsPlainSearch } from '@base-kv/rpc'
 import type { Gateway, GatewayReply, GatewayRequest } from '@base-kv/server'
 import { KvCommand } from './kv-commands.ts'
 import { toKey } from './spans.ts'
@@ -14,7 +15,7 @@ export function preferringRecorded(gateway: Gateway, request: GatewayRequest, re
   if (!requestId?.isRetry) return reply
   return (error, response, position) => {
     // An error with a position comes from apply. A caller with a `seen` repeats a temporary refusal by itself.
-    if (error?.applied !== 'no' || position !== undefined || (error.retry && requestId.seen > 0))
+    if (error?.applied !== 'no' || position !== undefined || (error.retry && !isSearch(requestId.seen)))
       reply(error, response, position)
     else lookUp(gateway, request, error, reply)
   }
@@ -31,7 +32,8 @@ function lookUp(gateway: Gateway, request: GatewayRequest, refusal: KvError, rep
   gateway.execute(lookup, (error, response, position) => {
     if (!error) return reply(null, response, position)
     if (error.reason === 'transactionAborted' || error.reason === 'belowHorizon') return reply(refusal)
-    if (error.applied === 'unknown' && position !== undefined) return reply(error, undefined, position)
+    const isForSender = error.applied === 'unknown' || needsPlainSearch(request.requestId?.seen ?? 0, error, position)
+    if (isForSender && position !== undefined) return reply(error, undefined, position)
     // A node without the service, or a leader of release 0.8.0 at level 1, cannot look anything up.
     const isUnsupported = error.code === 'NotFound' || error.code === 'Unimplemented'
     if (refusal.retry || isUnsupported || error.code === refusal.code) return reply(refusal)

@@ -18,7 +18,11 @@ test('transactions that wait for a lost range leave room to resolve another', as
   } as unknown as JanitorDeps)
   const decisions = Array.from({ length: 2_000 }, (_, attempt) => uncommitted({ home: 'lost', attempt }))
   decisions.push(uncommitted({ home: 'healthy', attempt: 1 }))
-  const replica = { state: { txns: { decisions, intents: [] }, feeds: { all: [] } }, polls: { sweep() {} } }
+  const replica = {
+    state: { txns: { decisions, intents: [] }, feeds: { all: [] } },
+    polls: { sweep() {} },
+    idempotency: { takeSweep: () => false },
+  }
   for (; nowMs < 3_000; nowMs += 1_000) {
     janitor.sweep([replica as unknown as KvReplica])
     for (const fail of failures.splice(0)) fail()

@@ -1,7 +1,7 @@
 /** Writes whose request ID is given, so that any process can repeat them. It retries them through a failover. */
-import { isRetryableIfIdempotent, KvError, sleep, toKvError } from '@base-kv/base'
+import { isRetryableIfIdempotent, isSearch, KvError, sleep, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
-import { type RpcChannel, type WriteId, writeOnce } from '@base-kv/rpc'
+import { needsPlainSearch, type RpcChannel, type WriteId, writeOnce } from '@base-kv/rpc'
 import { backOffMs, operationBackoff } from '../back-off.ts'
 import type { KeyAt } from './entry.ts'
 import { decodeIncrement, incrementRequest } from './increment.ts'
@@ -80,9 +80,10 @@ export class IdempotentWriter implements KeyWriter {
       if (!(result instanceof KvError) && !result.code) return result.reply ?? new Uint8Array()
       const error = result instanceof KvError ? result : errorOf(result)
       const position = result instanceof KvError ? null : result.position
+      if (needsPlainSearch(seen, error, position)) return this.#send(request, 0)
       if (error.code === 'OutcomeUnknown' && position != null) {
         // With a `seen` that was valid, the table may have evicted this very write.
-        if (error.reason === 'belowHorizon' && !(mayBeApplied && seen > 0)) return position
+        if (error.reason === 'belowHorizon' && (!mayBeApplied || isSearch(seen))) return position
         throw error
       }
       mayBeApplied ||= error.applied === 'unknown'

@@ -15,6 +15,7 @@ import type {
   ServiceRecords,
 } from './coprocessor.ts'
 import { CostSplit } from '../load/cost-split.ts'
+import { expireRecord, listedRecords } from './idempotency-records.ts'
 import { LoadWindow } from '../load/load-window.ts'
 import { meteredGet, meteredGetStored, QueryReader, type QuerySource, type StateAccess } from './query-reader.ts'
 import { RequestUsage } from '../load/request-usage.ts'
@@ -128,6 +129,17 @@ export class CoprocessorHost {
 
   complete(kind: number, body: Uint8Array): Uint8Array {
     return this.#coprocessor.complete?.(kind, body, this.#state.level()) ?? body
+  }
+
+  keepUntilMs(kind: number, body: Uint8Array): number | KvError | null {
+    return this.#coprocessor.keepUntilMs?.(kind, body) ?? null
+  }
+
+  /** @throws KvError Corrupt */
+  homeKey(kind: number, body: Uint8Array): Key | KvError {
+    if (this.#failed) throw this.#failed
+    assert(this.#coprocessor.homeKey, 'a service that keeps idempotency records names their keys')
+    return this.#coprocessor.homeKey(kind, body)
   }
 
   toSplitKey(key: Uint8Array, boundary: Boundary): Uint8Array | null {
@@ -251,7 +263,14 @@ export class CoprocessorHost {
     this.#failed = null
     try {
       const records = this.#state.level() < replayLevels.serviceRecords ? undefined : this.#records
-      this.#coprocessor.reset?.(this.#state.boundary(), { occasion, state: this.#quietReader, records, publish })
+      const idempotencyRecords = listedRecords(() => this.#state.data())
+      this.#coprocessor.reset?.(this.#state.boundary(), {
+        occasion,
+        state: this.#quietReader,
+        records,
+        idempotencyRecords,
+        publish,
+      })
     } catch (thrown) {
       if (!(thrown instanceof KvError) || thrown.code !== 'Corrupt') throw thrown
       this.#failed = thrown
@@ -372,6 +391,10 @@ export class CoprocessorHost {
         if (drawn) window.accessed(keyBytes(key))
       },
       unindex: (key, stored) => state.data().unindex(key, stored),
+      expireIdempotencyRecord: (key, nowMs) => {
+        assert(this.#isMutating, 'only mutate writes')
+        if (expireRecord(state.data(), key, nowMs)) this.#wrote = true
+      },
       needs: (span) => {
         if (this.#usage) this.#usage.span = span
       },

@@ -102,6 +102,8 @@ export interface RangeWriter extends Pick<RangeReader, 'boundary' | 'level' | 'f
   delete(key: Key): void
   /** See `RangeData.unindex`. Its read is not load, but belongs in `rehearse`. */
   unindex(key: Key, stored?: StoredValue): void
+  /** Deletes one of the `IdempotencyRecords`, if the range has it and its `keepUntilMs` is at most `nowMs`. */
+  expireIdempotencyRecord(key: Uint8Array, nowMs: number): void
   /** Like `RangeReader.needs`, for a command that names keys which it does not access. */
   needs?(span: Boundary): void
   /** Registers a hook that runs only if the command is not refused. */
@@ -117,6 +119,17 @@ export interface Committed {
 /** An exception crashes the process. */
 export type CommitHook = (committed: Committed) => void
 
+/** The range writes these records (idempotency-records.ts), and the service has them deleted when their time is up. */
+export interface IdempotencyRecords {
+  /** False if there are certainly none. */
+  readonly mayExist: boolean
+  /**
+   * One page of the records after the key `after`, or from the first. Empty at the end.
+   * @throws KvError
+   */
+  list(after: Uint8Array | null): Promise<readonly { readonly key: Uint8Array; readonly keepUntilMs: number }[]>
+}
+
 export type ResetOccasion = 'open' | 'snapshot' | 'split' | 'merge' | 'upgrade'
 
 /** What a coprocessor may use until the next `reset` or `close`. */
@@ -126,6 +139,7 @@ export interface ResetRange {
   readonly state: RangeReader
   /** Absent at level 1. */
   readonly records?: ServiceRecords | undefined
+  readonly idempotencyRecords: IdempotencyRecords
   /** At most limits.factBytesMax (asserted). Without effect after the next `reset` or `close`. */
   publish(fact: Uint8Array): void
 }
@@ -143,6 +157,16 @@ export interface Coprocessor {
    * different settings apply the same command.
    */
   complete?(kind: number, body: Uint8Array, level?: number): Uint8Array
+  /**
+   * For a write with an idempotency key, on the leader after `check`: the wall-clock time until which the range must remember it,
+   * or a refusal. If it is absent or returns null, only the request table remembers the write.
+   */
+  keepUntilMs?(kind: number, body: Uint8Array): number | KvError | null
+  /**
+   * The key whose range remembers a write for which `keepUntilMs` has returned a time. It must be the same for all attempts of
+   * the write, and deterministic. An error refuses the command, and is required if the key is outside the boundary.
+   */
+  homeKey?(kind: number, body: Uint8Array): Key | KvError
   /**
    * Estimated bytes that the command writes beyond its own size, as in a fan-out to many queues. It limits the size of
    * entries. Called on the leader with the result of `complete`; absent means 0.

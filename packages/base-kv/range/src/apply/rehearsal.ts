@@ -68,6 +68,7 @@ export class Rehearsal {
       delete: (key) => void written.set(keyText(key), undefined),
       unindex: (key) => void getStored(key),
       putLate() {},
+      expireIdempotencyRecord() {},
       late: () => undefined,
       afterCommit() {},
     }

@@ -163,13 +163,23 @@ export class RequestTable {
    * @throws KvError Corrupt
    */
   judge(id: RequestId): Uint8Array | KvError | null {
-    const { client, sequence, seen, isRetry } = id
+    const { seen, isRetry } = id
+    const first = this.recorded(id)
+    if (first) return first
+    if (seen >= this.#horizon && seen <= this.#position) return null
+    return isRetry && seen < this.#horizon ? forgotten() : seenElsewhere()
+  }
+
+  /**
+   * The first response, if the request is recorded after its `seen`.
+   * @throws KvError Corrupt
+   */
+  recorded(id: RequestId): Uint8Array | KvError | null {
+    const { client, sequence, seen } = id
     const index = this.#ready()
     if (index.unread > 0) this.#readBack(index, seen)
     const page = find(index, client, sequence)
-    if (page !== undefined && mayBeLater(index, page, seen)) return this.#firstAnswer(index, page, id)
-    if (seen >= this.#horizon && seen <= this.#position) return null
-    return isRetry && seen < this.#horizon ? forgotten() : seenElsewhere()
+    return page !== undefined && mayBeLater(index, page, seen) ? this.#firstAnswer(index, page, id) : null
   }
 
   /** The command was applied. `answer` is null when it is too long to be kept. */
@@ -541,7 +551,7 @@ const forgotten = () =>
     reason: 'belowHorizon',
   })
 
-const notKept = () =>
+export const notKept = (): KvError =>
   new KvError('OutcomeUnknown', 'the write was applied, but its response was too large to keep for retries', {
     hint: 'read the key to check its current value',
   })

@@ -9,6 +9,7 @@ import type { MergePlan } from '../merge/merge-apply.ts'
 import { changeConfig, changeRange } from '../change/range-change.ts'
 import { decodeState, encodeState, type ReplicatedState } from '../range-state.ts'
 import * as refuse from '../refusals.ts'
+import { recordedAnswer, recordKeyOf, storeAnswer } from './idempotency-records.ts'
 import { RequestTable } from './request-table.ts'
 import { CoprocessorHost, type CoprocessorHostDeps } from './coprocessor-host.ts'
 import { HALF_REPLICA, halfHardState, halfPoint, type SplitPlan } from '../change/split.ts'
@@ -144,10 +145,13 @@ export class StateMachine {
         const begun = this.service.beginEntry()
         decodeCommands(entry.data, (kind, body, requestId) => {
           // The gateway passes a refusal with a position to the client, but that of a frozen range must wait for the merge.
-          if (requestId && !isFrozen && requests.isOld(requestId.seen))
-            (needsPosition ??= new Set()).add(answers.length)
+          const isStale = requestId !== null && !isFrozen && requests.isOld(requestId.seen)
           if (kind < RangeCommand.confirmEpoch) {
-            answers.push(isFrozen ? refuse.frozen(this.#id) : this.#mutateOnce(kind, body, requestId))
+            const answer = isFrozen ? refuse.frozen(this.#id) : this.#mutateOnce(kind, body, requestId)
+            // A keyed write is retried as it is. A position only tells its sender that an error is final.
+            if (requestId?.keepUntilMs === undefined ? isStale : answer instanceof KvError && !answer.retry)
+              (needsPosition ??= new Set()).add(answers.length)
+            answers.push(answer)
             return
           }
           const change = changeRange(this.#id, state, kind, body, entry)
@@ -241,13 +245,23 @@ export class StateMachine {
   #mutateOnce(kind: number, body: Uint8Array, requestId: RequestId | null): Uint8Array | KvError {
     if (requestId === null) return this.service.mutate(kind, body)
     const requests = this.#readyRequests()
-    const known = requests.judge(requestId)
+    const { keepUntilMs } = requestId
+    const home = keepUntilMs === undefined ? null : this.service.homeKey(kind, body)
+    if (home instanceof KvError) return home
+    const recordKey = home === null ? null : recordKeyOf(home, requestId)
+    // The table also has the keyed writes from before the range kept records.
+    const known =
+      recordKey === null
+        ? requests.judge(requestId)
+        : (recordedAnswer(this.#readyData(), recordKey) ?? requests.recorded(requestId))
     if (known) return known
     const answer = this.service.mutate(kind, body)
     if (answer instanceof KvError) return answer
-    if (answer.length <= limits.requestAnswerBytesMax) requests.record(requestId, answer)
-    // The result is too large to keep. If the command wrote nothing, a retry can simply run it again.
-    else if (this.service.wrote) requests.record(requestId, null)
+    const kept = answer.length <= limits.requestAnswerBytesMax ? answer : null
+    // If the result is too large to keep and the command wrote nothing, a retry can simply run it again.
+    if (kept === null && !this.service.wrote) return answer
+    requests.record(requestId, kept)
+    if (recordKey !== null && keepUntilMs !== undefined) storeAnswer(this.#readyData(), recordKey, keepUntilMs, kept)
     return answer
   }
 

@@ -1,18 +1,19 @@
 /** Hashes a replica's applied state, which must be equal on all replicas at the same index. */
 import { createHash } from 'node:crypto'
-import { HAS_META, metaBytes, type Pace, type Pair, type RangeView, writeMeta } from '@base-kv/storage'
+import { HAS_META, keySpaces, metaBytes, type Pace, type Pair, type RangeView, writeMeta } from '@base-kv/storage'
 
 /**
- * SHA-256 in hex of the replicated state, the user keys and the local records. `pace` is awaited with the size of each
+ * SHA-256 in hex of the replicated state, and all key spaces. `pace` is awaited with the size of each
  * page.
  * @throws KvError Corrupt, or whatever `pace` throws
  */
 export async function digestOf(view: RangeView, pace: Pace): Promise<string> {
   const hash = createHash('sha256')
   hash.update(view.record.state)
-  for (const space of ['user', 'local'] as const) {
+  for (const space of keySpaces) {
     await using iterator = view.scan(space, { start: null, end: null })
-    hash.update(space)
+    // Replicas of release 0.8.0 must agree while this key space is empty.
+    if (space !== 'idempotency') hash.update(space)
     for (let page = await iterator.next(); page.length > 0; page = await iterator.next()) {
       const bytes = packed(page)
       await pace(bytes.length)

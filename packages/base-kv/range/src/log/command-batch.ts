@@ -2,8 +2,10 @@
  * The payload of a log entry: a batch of commands from any number of clients. Little-endian.
  *
  *   entry        version u8 = 2, then the commands
- *   command      kind u8, flags u8 (1 has a request ID, 2 retry), length u32, optional request ID, body
+ *   command      kind u8, flags u8 (1 has a request ID, 2 retry, 4 keyed), length u32, optional request ID, body
  *   request ID   client's index in this entry u16, on first use its 16-byte ID, sequence u64, seen u64
+ *
+ * A keyed command has `keepUntilMs` in place of `seen`, which is 0.
  */
 import { assert, KvError } from '@base-kv/base'
 import { type Entry, EntryType } from '@base-kv/raft'
@@ -16,6 +18,7 @@ const COMMAND_HEAD = 6
 const REQUEST_ID_BYTES = 2 + 8 + 8
 const HAS_REQUEST_ID = 1
 const RETRY = 2
+const KEYED = 4
 
 /** Kinds 128 and above are applied by the range itself; lower kinds go to the coprocessor. */
 export const RangeCommand = {
@@ -56,6 +59,9 @@ export interface Command {
 export const commandBytes = ({ body, requestId }: Command): number =>
   COMMAND_HEAD + body.length + (requestId === null ? 0 : REQUEST_ID_BYTES + CLIENT_ID_BYTES)
 
+const flagsOf = ({ isRetry, keepUntilMs }: RequestId): number =>
+  HAS_REQUEST_ID | (isRetry ? RETRY : 0) | (keepUntilMs === undefined ? 0 : KEYED)
+
 /** @param bytesMax the sum of `commandBytes` of the commands */
 export function encodeCommands(commands: readonly Command[], bytesMax: number): Uint8Array {
   const out = Buffer.allocUnsafeSlow(1 + bytesMax)
@@ -64,7 +70,7 @@ export function encodeCommands(commands: readonly Command[], bytesMax: number): 
   const clients = commands.length > 1 ? new Map<ClientId, number>() : null
   for (const { kind, body, requestId } of commands) {
     out[at] = kind
-    out[at + 1] = requestId === null ? 0 : requestId.isRetry ? HAS_REQUEST_ID | RETRY : HAS_REQUEST_ID
+    out[at + 1] = requestId === null ? 0 : flagsOf(requestId)
     out.writeUInt32LE(body.length, at + 2)
     at += COMMAND_HEAD
     if (requestId !== null) {
@@ -75,7 +81,7 @@ export function encodeCommands(commands: readonly Command[], bytesMax: number): 
         at += out.write(requestId.client, at, CLIENT_ID_BYTES, 'latin1')
       }
       writeWideTo(out, at, requestId.sequence)
-      writeWideTo(out, at + 8, requestId.seen)
+      writeWideTo(out, at + 8, requestId.keepUntilMs ?? requestId.seen)
       at += 16
     }
     out.set(body, at)
@@ -127,6 +133,7 @@ export function decodeCommands(
           seen: readWideFrom(bytes, at + 8),
           isRetry: (flags & RETRY) !== 0,
         }
+        if (flags & KEYED) requestId = { ...requestId, seen: 0, keepUntilMs: requestId.seen }
       }
       at += 16
     }

@@ -22,6 +22,8 @@ export interface RequestId {
   readonly seen: number
   /** Whether an earlier attempt may have been applied. */
   readonly isRetry: boolean
+  /** Set by the leader if the write is to get an idempotency record: the wall-clock time until which that must be kept. */
+  readonly keepUntilMs?: number
 }
 
 /** Validates the client's numbers: one that cannot be decoded from the log would crash every replica. */

@@ -4,7 +4,14 @@
  */
 import { keyAfter, limits, type LogIndex } from '@base-kv/base'
 import type { SnapshotMeta } from '@base-kv/raft'
-import type { KeySpace, LoadPosition, Pair, Provenance, RangeView } from '@base-kv/storage'
+import {
+  type KeySpace,
+  keySpaces,
+  type LoadPosition,
+  type Pair,
+  type Provenance,
+  type RangeView,
+} from '@base-kv/storage'
 import { encodeState, type ReplicatedState } from '../range-state.ts'
 
 export interface SnapshotRequest {
@@ -50,6 +57,7 @@ export async function* sendSnapshot(
     'provenance'
   >,
   after: LoadPosition | null,
+  spaces: readonly KeySpace[] = keySpaces,
 ): AsyncGenerator<SnapshotPart> {
   const { id, view, state, provenance } = of
   const { applied } = view.record
@@ -60,8 +68,7 @@ export async function* sendSnapshot(
     resumed: after !== null,
     provenance,
   }
-  for (const space of ['user', 'local'] as const) {
-    if (space === 'user' && after?.space === 'local') continue
+  for (const space of spaces.slice(after ? spaces.indexOf(after.space) : 0)) {
     const start = after?.space === space ? keyAfter(after.key) : null
     await using iterator = view.scan(space, { start, end: null, pageBytes: limits.snapshotChunkBytes })
     for (let pairs = await iterator.next(); pairs.length > 0;) {

@@ -9,7 +9,7 @@ import type { Engine, EngineSlice, Pace, Pair, PairMeta } from '../engine.ts'
 import type { PointReads } from '../point-reads.ts'
 import { metaBytes, type StoredValue, valueOf, withMeta } from './pair-meta.ts'
 import type { Provenance } from './provenance.ts'
-import type { StoredRange } from './range-record.ts'
+import { allSegments, type SegmentedSpace, segmentsOf, spanOf, type StoredRange } from './range-record.ts'
 import { BufferedView } from './range-view.ts'
 import { LoadedValues, type ReadAheadDeps } from './read-ahead.ts'
 import { replaceSlice, slotOf, type Segment, type Segments } from './segments.ts'
@@ -27,6 +27,8 @@ export interface BufferedRangeDeps {
   readonly expiryIndex: BufferedExpiryIndex
   /** Called after each apply step, to schedule a flush. */
   readonly touched: () => void
+  /** A fresh slot for writes to the buffer. */
+  readonly takeSlot: () => number
 }
 
 /** Caches the lookup of a slot's buffer in the current memtable. */
@@ -52,9 +54,10 @@ export class BufferedRange implements RangeData {
   #stepOpen = false
   /** The bytes that `unindex` has read in this apply step. */
   #unindexedBytes = 0
-  #captured: CapturedChanges | null = null
+  #captured: { readonly space: SegmentedSpace; readonly changes: CapturedChanges } | null = null
   #user = noTarget()
   #local = noTarget()
+  #idempotency = noTarget()
   /** Forbids applying. Set during a snapshot install or destruction, and after the range is absorbed. */
   frozen = false
   flushedIndex: LogIndex
@@ -85,12 +88,17 @@ export class BufferedRange implements RangeData {
     return this.#stored.provenance
   }
 
+  get mayHaveIdempotencyRecords(): boolean {
+    return this.#stored.idempotencySegments.length > 0
+  }
+
   get(space: KeySpace, key: Key): Uint8Array | undefined {
     const stored = this.getStored(space, key)
     return stored && valueOf(stored)
   }
 
   getStored(space: KeySpace, key: Key): StoredValue | undefined {
+    if (space === 'idempotency' && !this.mayHaveIdempotencyRecords) return undefined
     const slot = this.#slot(space, key)
     const { buffer, engine, reads } = this.#deps
     if (!buffer.isBlank) {
@@ -116,14 +124,14 @@ export class BufferedRange implements RangeData {
     const name = keyText(key)
     this.#changes(space, key).change(name, stored)
     this.#countWrite(space, name, key.length + value.length)
-    if (this.#captured !== null && space === 'user') this.#captured.set(name, stored)
+    if (this.#captured?.space === space) this.#captured.changes.set(name, stored)
     this.#deps.buffer.count(key.length + value.length + metaBytes(meta) + CHANGE_OVERHEAD)
     if (meta?.attributes) this.#deps.expiryIndex.add(name, stored, true)
   }
 
   putLate(space: KeySpace, key: Key, value: LateValue): void {
     // Captured values must be immutable, so encode now.
-    if (this.#captured !== null && space === 'user') return this.put(space, key, value.encode())
+    if (this.#captured?.space === space) return this.put(space, key, value.encode())
     const name = keyText(key)
     const isNew = this.#changes(space, key).changeLate(name, value)
     this.#countWrite(space, name, key.length + value.bytes, isNew)
@@ -138,7 +146,7 @@ export class BufferedRange implements RangeData {
     const name = keyText(key)
     this.#changes(space, key).change(name, null)
     this.#countWrite(space, name, 0)
-    if (this.#captured !== null && space === 'user') this.#captured.set(name, null)
+    if (this.#captured?.space === space) this.#captured.changes.set(name, null)
     this.#deps.buffer.count(key.length + CHANGE_OVERHEAD)
   }
 
@@ -158,10 +166,10 @@ export class BufferedRange implements RangeData {
   /** Ends an apply step like `setApplied`, and may change the boundary. The caller schedules the flush. */
   reshape(record: RangeRecord, segments: Segments, provenance: Provenance = this.#stored.provenance): void {
     if (this.frozen) fail(`range ${this.range} is being replaced or gone`)
-    const { replica, localSlot, record: before } = this.#stored
+    const { replica, localSlot, idempotencySegments, record: before } = this.#stored
     const { index } = record.applied
     if (index < before.applied.index) fail(`applied index of ${this.range} goes back to ${index}`)
-    this.#stored = { replica, record, segments, localSlot, provenance }
+    this.#stored = { replica, record, segments, localSlot, idempotencySegments, provenance }
     if (this.#stepOpen) {
       this.#stepOpen = false
       this.#unindexedBytes = 0
@@ -172,10 +180,22 @@ export class BufferedRange implements RangeData {
     buffer.current.ranges.set(this.range, this.#stored)
   }
 
-  /** Captures changes to user keys until `endCapture`. */
-  beginCapture(): CapturedChanges {
-    this.#captured = new Map()
-    return this.#captured
+  /** `reshape` must follow before the next flush. */
+  setIdempotencySegments(idempotencySegments: Segments): void {
+    this.#stored = { ...this.#stored, idempotencySegments }
+  }
+
+  /** The segments of the idempotency records, in a fresh slot if the range has had none. `reshape` must follow. */
+  ensureIdempotencySegments(): Segments {
+    if (!this.mayHaveIdempotencyRecords)
+      this.setIdempotencySegments([{ boundary: spanOf(this.#stored, 'idempotency'), slot: this.#deps.takeSlot() }])
+    return this.#stored.idempotencySegments
+  }
+
+  /** Captures the changes to a key space until `endCapture`. */
+  beginCapture(space: SegmentedSpace): CapturedChanges {
+    this.#captured = { space, changes: new Map() }
+    return this.#captured.changes
   }
 
   endCapture(): void {
@@ -183,7 +203,7 @@ export class BufferedRange implements RangeData {
   }
 
   /** Moves a segment to a new slot, given its `pairs` from a view and the changes captured since that view. */
-  move({ boundary, slot }: Segment, pairs: readonly Pair[], captured: CapturedChanges): void {
+  move(space: SegmentedSpace, { boundary, slot }: Segment, pairs: readonly Pair[], captured: CapturedChanges): void {
     assert(!this.#stepOpen, 'keys move between two steps')
     const { buffer, expiryIndex } = this.#deps
     const { changes } = buffer.current.slot(slot)
@@ -201,8 +221,9 @@ export class BufferedRange implements RangeData {
     const to = boundary.end === null ? null : keyText(boundary.end)
     for (const [name, value] of captured)
       if (value !== null && name >= from && (to === null || name < to)) put(name, value)
-    const { record, segments } = this.#stored
-    this.reshape(record, replaceSlice(segments, { boundary, slot }))
+    const moved = replaceSlice(segmentsOf(this.#stored, space), { boundary, slot })
+    if (space === 'idempotency') this.setIdempotencySegments(moved)
+    this.reshape(this.#stored.record, space === 'user' ? moved : this.#stored.segments)
   }
 
   /** Adopts the new replica ID that a recovery wrote to the log. */
@@ -259,6 +280,7 @@ export class BufferedRange implements RangeData {
     this.flushedIndex = applied.index
     if (this.#user.memtable === memtable) this.#user = noTarget()
     if (this.#local.memtable === memtable) this.#local = noTarget()
+    if (this.#idempotency.memtable === memtable) this.#idempotency = noTarget()
   }
 
   /** Replaces the state with an installed snapshot. */
@@ -292,7 +314,8 @@ export class BufferedRange implements RangeData {
   }
 
   get #slices(): EngineSlice[] {
-    return [...this.#userSlices, slotRange(this.#stored.localSlot, null, null)]
+    const slices = allSegments(this.#stored).map(({ slot, boundary }) => slotRange(slot, boundary.start, boundary.end))
+    return [...slices, slotRange(this.#stored.localSlot, null, null)]
   }
 
   #changes(space: KeySpace, key: Key): SlotBuffer {
@@ -301,7 +324,8 @@ export class BufferedRange implements RangeData {
       this.#stepOpen = true
       this.#deps.buffer.openSteps++
     }
-    const target = space === 'user' ? this.#user : this.#local
+    if (space === 'idempotency') this.ensureIdempotencySegments()
+    const target = space === 'user' ? this.#user : space === 'local' ? this.#local : this.#idempotency
     const slot = this.#slot(space, key)
     const memtable = this.#deps.buffer.current
     if (target.memtable !== memtable || target.slot !== slot) {
@@ -313,7 +337,7 @@ export class BufferedRange implements RangeData {
   }
 
   #slot(space: KeySpace, key: Key): number {
-    return space === 'user' ? slotOf(this.#stored.segments, key) : this.#stored.localSlot
+    return space === 'local' ? this.#stored.localSlot : slotOf(segmentsOf(this.#stored, space), key)
   }
 
   #mayChange(memtable: Memtable, { start, end }: Boundary): boolean {
@@ -323,7 +347,8 @@ export class BufferedRange implements RangeData {
   }
 
   #hasChanges(memtable: Memtable): boolean {
-    const { segments, localSlot } = this.#stored
-    return memtable.slots.has(localSlot) || segments.some(({ slot }) => memtable.slots.has(slot))
+    const { segments, idempotencySegments, localSlot } = this.#stored
+    const isChanged = ({ slot }: Segment): boolean => memtable.slots.has(slot)
+    return memtable.slots.has(localSlot) || segments.some(isChanged) || idempotencySegments.some(isChanged)
   }
 }

@@ -6,11 +6,14 @@
  *   a <range>    absorbed by a merge or snapshot; its log is yet to be deleted
  *   b <range> <part>   a bucket or the header of the range's size sample
  *   i <zeros> <position>   an entry of the expiry index
- *   s <slot> <key>   one pair; the slot (8 bytes, never reused) belongs to user or local keys of one or more ranges
+ *   s <slot> <key>   one pair; the slot (8 bytes, never reused) belongs to one key space of one or more ranges
  */
 import { rangeIdToBytes, type RangeId } from '@base-kv/base'
 import { writeU64 } from '../byte-codec.ts'
-import type { Key } from './data-port.ts'
+import type { Key, KeySpace } from './data-port.ts'
+
+/** In the order in which snapshots send them. The wire format names each by its index. */
+export const keySpaces: readonly KeySpace[] = ['user', 'local', 'idempotency']
 
 /** The letter and the slot in front of a key. */
 export const SLOT_PREFIX_BYTES = 9

@@ -20,10 +20,13 @@ export interface RangeRecord {
 }
 
 /**
- * Two key spaces: `user` are the keys of the boundary; `local` are records of the range itself (its request table for
- * instance), outside the boundary, replicated and carried by snapshots like the rest.
+ * All key spaces are replicated, and carried by snapshots.
+ *
+ * - `user` has the keys of the boundary.
+ * - `local` has records of the range itself, such as its request table.
+ * - `idempotency` has records that follow a user key through splits and merges. `idempotencyRecordKey` makes their keys.
  */
-export type KeySpace = 'user' | 'local'
+export type KeySpace = 'user' | 'local' | 'idempotency'
 
 /** Bytes, or a string with one character per byte, which saves callers that build keys from strings a conversion. */
 export type Key = Uint8Array | string
@@ -49,6 +52,8 @@ export interface RangeData {
   /** Call it between two apply steps. It is durable with the next flush. */
   setProvenance(provenance: Provenance): void
   readonly range: RangeId
+  /** False if the key space `idempotency` is certainly empty. */
+  readonly mayHaveIdempotencyRecords: boolean
   /** Includes unflushed changes. */
   readonly record: RangeRecord
   /** @throws KvError Corrupt when the stored bytes fail their checksum */

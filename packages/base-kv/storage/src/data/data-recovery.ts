@@ -4,7 +4,7 @@ import { dataKeys } from './data-keys.ts'
 import type { FoundData } from './data-store.ts'
 import { pairs } from '../log/log-recovery.ts'
 import type { Engine, Pair } from '../engine.ts'
-import { decodeAbsorbed, decodeRange, type StoredRange } from './range-record.ts'
+import { allSlots, decodeAbsorbed, decodeRange, type StoredRange } from './range-record.ts'
 import { decodeSamples } from './saved-samples.ts'
 import { readNextSlot, slotsOnDisk } from './slots.ts'
 
@@ -41,10 +41,7 @@ export async function recoverData(engine: Engine): Promise<RecoveredData> {
   }
   // The pairs of a range with an unreadable record would look unreferenced. Keep them for inspection.
   const slots = corrupt.size > 0 ? [] : await slotsOnDisk(view)
-  const referenced = [...ranges.values()].flatMap(({ segments, localSlot }) => [
-    localSlot,
-    ...segments.map((segment) => segment.slot),
-  ])
+  const referenced = [...ranges.values()].flatMap(allSlots)
   const nextSlot = Math.max(readNextSlot(engine), ...referenced.map((slot) => slot + 1))
   return { ranges, absorbed, corrupt, nextSlot, slots, samples: decodeSamples(samples, ranges) }
 }

@@ -16,6 +16,7 @@ import { BufferedRange } from './buffered-range.ts'
 import { DataFlush, type DataFlushDeps } from './data-flush.ts'
 import { dataKeys } from './data-keys.ts'
 import { BufferedExpiryIndex } from './expiry-index.ts'
+import { idempotencySpan } from './idempotency-keys.ts'
 import type { Memtable } from './memtable.ts'
 import { keyText } from './key-text.ts'
 import type { Applied, DataStats, DataStore, LoadOptions, RangeData, RangeRecord, SnapshotLoad } from './data-port.ts'
@@ -23,7 +24,7 @@ import type { Engine, Pair } from '../engine.ts'
 import { PointReads } from '../point-reads.ts'
 import type { Merge, Split } from '../ports.ts'
 import { joinProvenance, type Provenance } from './provenance.ts'
-import { encodeAbsorbed, encodeRange, type StoredRange } from './range-record.ts'
+import { allSegments, allSlots, encodeAbsorbed, encodeRange, type StoredRange } from './range-record.ts'
 import { type FoundSamples, SavedSamples } from './saved-samples.ts'
 import { SegmentRewrite } from './segment-rewrite.ts'
 import { clipSegments, joinSegments } from './segments.ts'
@@ -105,6 +106,7 @@ export class BufferedDataStore implements DataStore {
       timers: deps.timers,
       expiryIndex: this.expiryIndex,
       allocate: () => this.allocate(),
+      takeSlot: () => this.#slots.takeForQueue(),
       clear: (slots) => this.#slots.clear(slots),
     })
     this.#rewrite = new SegmentRewrite({
@@ -203,6 +205,10 @@ export class BufferedDataStore implements DataStore {
       record,
       segments: [{ boundary: record.boundary, slot: slots.user }],
       localSlot: slots.local,
+      idempotencySegments:
+        slots.idempotency === undefined
+          ? []
+          : [{ boundary: idempotencySpan(record.boundary), slot: slots.idempotency }],
       provenance,
     }
     const present = this.#ranges.get(range)
@@ -260,20 +266,22 @@ export class BufferedDataStore implements DataStore {
     right: NewHalf | null,
   ): { readonly release: () => void } {
     const range = this.#range(left)
-    const { record, segments } = range.stored
+    const { record, segments, idempotencySegments } = range.stored
     const { start, end } = record.boundary
     assert(
       compareStarts(start, key) < 0 && key.length > 0 && compareEnds(key, end) < 0,
       () => `the split key lies outside of range ${left}`,
     )
     const boundaries = { left: { start, end: key }, right: { start: key, end } }
+    const rightRecords = clipSegments(idempotencySegments, idempotencySpan(boundaries.right))
+    range.setIdempotencySegments(clipSegments(idempotencySegments, idempotencySpan(boundaries.left)))
     range.reshape({ boundary: boundaries.left, applied: at, state: leftState }, clipSegments(segments, boundaries.left))
     const [leftSample, rightSample] = range.sample.split(keyText(key))
     range.sample = leftSample
     const memtable = this.#buffer.current
     memtable.reshaped.add(left)
     if (right === null) {
-      this.#slots.clear(clipSegments(segments, boundaries.right).map(({ slot }) => slot))
+      this.#slots.clear([...clipSegments(segments, boundaries.right), ...rightRecords].map(({ slot }) => slot))
       memtable.extras.push({ encode: () => {}, onDurable: () => onDurable?.() })
     } else {
       const stored: StoredRange = {
@@ -281,6 +289,7 @@ export class BufferedDataStore implements DataStore {
         record: { boundary: boundaries.right, applied: right.applied, state: right.state },
         segments: clipSegments(segments, boundaries.right),
         localSlot: this.#slots.take(),
+        idempotencySegments: rightRecords,
         provenance: range.provenance,
       }
       this.#add(right.range, stored)
@@ -320,6 +329,10 @@ export class BufferedDataStore implements DataStore {
     )
     absorbed.end()
     const joined = joinSegments(range.stored.segments, segments)
+    if (range.mayHaveIdempotencyRecords || absorbed.mayHaveIdempotencyRecords)
+      range.setIdempotencySegments(
+        joinSegments(range.ensureIdempotencySegments(), absorbed.ensureIdempotencySegments()),
+      )
     const provenance = joinProvenance(range.provenance, absorbed.provenance)
     range.reshape({ boundary: { start, end: record.boundary.end }, applied: at, state }, joined, provenance)
     range.sample = range.sample.merge(absorbed.sample)
@@ -364,6 +377,10 @@ export class BufferedDataStore implements DataStore {
       reads: this.#reads,
       expiryIndex: this.expiryIndex,
       touched: () => this.#flush.touched(),
+      takeSlot: () => {
+        this.#buffer.current.extras.push({ encode: (batch) => this.#slots.putNext(batch), onDurable: () => {} })
+        return this.#slots.take()
+      },
     }
     this.#ranges.set(range, new BufferedRange(range, stored, deps))
   }
@@ -387,13 +404,9 @@ export class BufferedDataStore implements DataStore {
     const use = new Map<number, Boundary[]>()
     for (const { stored } of this.#ranges.values()) {
       use.set(stored.localSlot, [wholeKeySpace])
-      for (const { slot, boundary } of stored.segments) use.getOrInsertComputed(slot, () => []).push(boundary)
+      for (const { slot, boundary } of allSegments(stored)) use.getOrInsertComputed(slot, () => []).push(boundary)
     }
     for (const slot of this.#loads.slots) use.set(slot, [wholeKeySpace])
     return use
   }
-}
-
-function allSlots({ segments, localSlot }: StoredRange): number[] {
-  return [localSlot, ...segments.map((segment) => segment.slot)]
 }

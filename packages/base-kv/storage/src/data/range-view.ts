@@ -7,7 +7,7 @@ import type { EngineView, Pair, Step } from '../engine.ts'
 import type { Key, KeySpace, RangeIterator, RangeRecord, RangeView, ScanOptions, Values } from './data-port.ts'
 import type { PointReads } from '../point-reads.ts'
 import { valueOf } from './pair-meta.ts'
-import type { StoredRange } from './range-record.ts'
+import { segmentsOf, spanOf, type StoredRange } from './range-record.ts'
 import { clipSegments, slotOf, type Segment } from './segments.ts'
 import { SlotScan } from './slot-scan.ts'
 import { decodeValue } from './value-codec.ts'
@@ -59,8 +59,13 @@ export class BufferedView implements RangeView {
 
   /** The key's value if the engine need not be read, and otherwise its key there. */
   #find(space: KeySpace, key: Key): { readonly value: Uint8Array | undefined } | { readonly stored: Uint8Array } {
-    if (space === 'user' && !contains(this.record.boundary, keyBytes(key))) return { value: undefined }
-    const slot = space === 'user' ? slotOf(this.#stored.segments, key) : this.#stored.localSlot
+    const stored = this.#stored
+    if (
+      space !== 'local' &&
+      (segmentsOf(stored, space).length === 0 || !contains(spanOf(stored, space), keyBytes(key)))
+    )
+      return { value: undefined }
+    const slot = space === 'local' ? stored.localSlot : slotOf(segmentsOf(stored, space), key)
     const change = newestChange(this.#memtables, slot, keyText(key))
     if (change !== undefined) return { value: change === null ? undefined : valueOf(change) }
     return { stored: slotKey(slot, key) }
@@ -71,7 +76,7 @@ export class BufferedView implements RangeView {
     const segments: Segment[] =
       space === 'local'
         ? [{ boundary: requested, slot: this.#stored.localSlot }]
-        : clipSegments(this.#stored.segments, intersect(requested, this.#stored.record.boundary) ?? EMPTY)
+        : clipSegments(segmentsOf(this.#stored, space), intersect(requested, spanOf(this.#stored, space)) ?? EMPTY)
     if (options.reverse) segments.reverse()
     return new SegmentsScan(segments, (segment) => this.#scanSegment(segment, options))
   }

@@ -1,5 +1,5 @@
 /**
- * Merges lengthen a range's segment list, which slows scans and enlarges its record. A range with more than
+ * Merges lengthen a range's segment lists, which slows scans and enlarges its record. A key space with more than
  * `segmentsMax` segments is copied into one fresh slot in the background, page by page in key order.
  *
  * Each page is read from a view while concurrent writes are captured. Both are then written to the new slot, atomically
@@ -9,10 +9,12 @@
 import { compareStarts, keyAfter, type LogFields, type RangeId, sleep, type Timers } from '@base-kv/base'
 import type { BufferedRange } from './buffered-range.ts'
 import type { DataFlush } from './data-flush.ts'
+import { type SegmentedSpace, segmentsOf, spanOf } from './range-record.ts'
 import type { Slots } from './slots.ts'
 
 const PAGE_BYTES = 256 * 1024
 const PAUSE_MS = 10
+const SPACES: readonly SegmentedSpace[] = ['user', 'idempotency']
 
 export interface SegmentRewriteDeps {
   readonly flush: DataFlush
@@ -25,7 +27,7 @@ export interface SegmentRewriteDeps {
 
 export class SegmentRewrite {
   readonly #deps: SegmentRewriteDeps
-  readonly #queue: RangeId[] = []
+  readonly #queue: { readonly range: RangeId; readonly space: SegmentedSpace }[] = []
   #running = false
   #stopped = false
   /** Ranges moved into one slot so far. */
@@ -37,10 +39,12 @@ export class SegmentRewrite {
 
   /** Queues the range when it has too many segments. */
   consider(range: RangeId): void {
-    const segments = this.#deps.range(range)?.stored.segments.length ?? 0
-    if (segments <= this.#deps.segmentsMax || this.#queue.includes(range)) return
-    this.#queue.push(range)
-    if (this.#running) return
+    const stored = this.#deps.range(range)?.stored
+    for (const space of SPACES) {
+      if (!stored || segmentsOf(stored, space).length <= this.#deps.segmentsMax) continue
+      if (!this.#queue.some((one) => one.range === range && one.space === space)) this.#queue.push({ range, space })
+    }
+    if (this.#running || this.#queue.length === 0) return
     this.#running = true
     void this.#runAll().finally(() => {
       this.#running = false
@@ -53,10 +57,11 @@ export class SegmentRewrite {
 
   async #runAll(): Promise<void> {
     while (!this.#stopped) {
-      const range = this.#queue[0]
-      if (range === undefined) return
+      const next = this.#queue[0]
+      if (next === undefined) return
+      const { range, space } = next
       try {
-        await this.#rewrite(range)
+        await this.#rewrite(range, space)
       } catch (thrown) {
         // A failed write has already poisoned the store. Corrupt pairs stay in place for a reader to report.
         this.#deps.warn('could not join the segments of a range', { range, error: String(thrown) })
@@ -65,40 +70,46 @@ export class SegmentRewrite {
     }
   }
 
-  async #rewrite(id: RangeId): Promise<void> {
+  async #rewrite(id: RangeId, space: SegmentedSpace): Promise<void> {
     const { flush, slots, timers } = this.#deps
     const [slot] = (await slots.allocate(1)) as [number]
     const range = this.#deps.range(id)
     if (range === undefined) return
     const left = new Set<number>()
     // All keys before `at` have been moved.
-    let at = range.record.boundary.start
-    while (this.#isLive(id, range) && range.stored.segments.length > 1) {
+    let at = spanOf(range.stored, space).start
+    while (this.#isLive(id, range) && segmentsOf(range.stored, space).length > 1) {
       // If part of the slot was released meanwhile, it is being cleared and must not be written.
-      if (!isMovedUpTo(range, slot, at)) break
+      if (!isMovedUpTo(range, space, slot, at)) break
       // Merges may have brought more since the last page.
-      for (const segment of range.stored.segments) left.add(segment.slot)
-      at = await this.#movePage(id, range, slot, at)
+      for (const segment of segmentsOf(range.stored, space)) left.add(segment.slot)
+      at = await this.#movePage(id, range, space, slot, at)
       await sleep(timers, PAUSE_MS)
       await flush.whenRoom()
     }
     left.delete(slot)
     slots.clear([...left])
-    if (this.#isLive(id, range) && range.stored.segments.length === 1) this.done++
+    if (this.#isLive(id, range) && segmentsOf(range.stored, space).length === 1) this.done++
   }
 
   /** @returns where the next page begins */
-  async #movePage(id: RangeId, range: BufferedRange, slot: number, at: Uint8Array | null): Promise<Uint8Array | null> {
-    const { segments } = range.stored
-    const captured = range.beginCapture()
+  async #movePage(
+    id: RangeId,
+    range: BufferedRange,
+    space: SegmentedSpace,
+    slot: number,
+    at: Uint8Array | null,
+  ): Promise<Uint8Array | null> {
+    const segments = segmentsOf(range.stored, space)
+    const captured = range.beginCapture(space)
     try {
       await using view = range.readView()
-      await using scan = view.scan('user', { start: at, end: null, pageBytes: PAGE_BYTES })
+      await using scan = view.scan(space, { start: at, end: null, pageBytes: PAGE_BYTES })
       const pairs = await scan.next()
-      if (!this.#isLive(id, range) || range.stored.segments !== segments) return at
+      if (!this.#isLive(id, range) || segmentsOf(range.stored, space) !== segments) return at
       const last = pairs.at(-1)
-      const end = last === undefined ? range.record.boundary.end : keyAfter(last[0])
-      range.move({ boundary: { start: at, end }, slot }, pairs, captured)
+      const end = last === undefined ? spanOf(range.stored, space).end : keyAfter(last[0])
+      range.move(space, { boundary: { start: at, end }, slot }, pairs, captured)
       this.#deps.flush.touched()
       return end
     } finally {
@@ -112,8 +123,8 @@ export class SegmentRewrite {
 }
 
 /** Whether the moved prefix is unchanged since the last page. Merges may have appended segments. */
-function isMovedUpTo({ record, stored }: BufferedRange, slot: number, at: Uint8Array | null): boolean {
-  const [first] = stored.segments
-  if (compareStarts(at, record.boundary.start) === 0) return true
+function isMovedUpTo({ stored }: BufferedRange, space: SegmentedSpace, slot: number, at: Uint8Array | null): boolean {
+  const [first] = segmentsOf(stored, space)
+  if (compareStarts(at, spanOf(stored, space).start) === 0) return true
   return first?.slot === slot && compareStarts(first.boundary.end, at) === 0
 }

@@ -72,6 +72,12 @@ export class Slots {
     return this.#next++
   }
 
+  /** A new id for extra writes that are queued after this call. A failure of the disk is reported through those. */
+  takeForQueue(): number {
+    this.#deps.flush.enqueue((batch) => this.putNext(batch)).catch(() => {})
+    return this.take()
+  }
+
   putNext(batch: EngineBatch): void {
     const body = new ByteWriter().u64(this.#next).take()
     batch.put(dataKeys.nextSlot, encodeRecord(VERSION, dataKeys.nextSlot, body))

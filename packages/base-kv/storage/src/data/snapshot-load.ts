@@ -1,5 +1,5 @@
 /**
- * Incoming snapshots. Chunks go to two fresh slots, which are not read until the snapshot is installed. An interrupted
+ * Incoming snapshots. Chunks go to fresh slots, which are not read until the snapshot is installed. An interrupted
  * load can be suspended, and resumed after its last durable pair from the same sender view. After a crash, its slots
  * are unreferenced and are garbage-collected.
  */
@@ -12,10 +12,12 @@ import { withMeta } from './pair-meta.ts'
 import { SizeSample } from './size-sample.ts'
 import type { Pair } from '../engine.ts'
 
-/** Both slots of a range, not yet in use. */
+/** The slots of a range, not yet in use. */
 export interface FreshSlots {
   readonly user: number
   readonly local: number
+  /** Absent until a load has records of that key space. */
+  idempotency?: number
 }
 
 export interface SnapshotLoadsDeps {
@@ -23,6 +25,8 @@ export interface SnapshotLoadsDeps {
   readonly timers: Timers
   readonly expiryIndex: BufferedExpiryIndex
   readonly allocate: () => Promise<FreshSlots>
+  /** A fresh slot for writes that are queued from now on. */
+  readonly takeSlot: () => number
   readonly clear: (slots: readonly number[]) => void
 }
 
@@ -74,7 +78,7 @@ export class SnapshotLoads {
   }
 
   get slots(): readonly number[] {
-    return [...this.#loads].flatMap(({ slots }) => [slots.user, slots.local])
+    return [...this.#loads].flatMap(({ slots }) => Object.values(slots))
   }
 
   stop(): void {
@@ -82,7 +86,7 @@ export class SnapshotLoads {
   }
 
   #end(load: Load): void {
-    if (this.#loads.delete(load)) this.#deps.clear([load.slots.user, load.slots.local])
+    if (this.#loads.delete(load)) this.#deps.clear(Object.values(load.slots))
   }
 }
 
@@ -111,7 +115,7 @@ class Load implements SnapshotLoad {
 
   async add(space: KeySpace, pairs: readonly Pair[]): Promise<void> {
     assert(!this.isSuspended, 'a suspended load takes nothing')
-    const slot = space === 'user' ? this.slots.user : this.slots.local
+    const slot = space === 'idempotency' ? (this.slots[space] ??= this.#deps.takeSlot()) : this.slots[space]
     const { flush, expiryIndex } = this.#deps
     // These entries go to the write buffer, which is flushed before the load is installed.
     const expiring = pairs.filter(([, , meta]) => meta?.attributes)

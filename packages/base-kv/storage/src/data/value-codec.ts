@@ -14,7 +14,8 @@ import { isPlain, metaBytes, readVersioned, type StoredValue, valueOf, writeMeta
 const PLAIN = 1
 const VERSION = 2
 const TRAILER = 5
-const KEY_ROOM = SLOT_PREFIX_BYTES + limits.keyBytesMax + 1024
+/** The key of an idempotency record can be twice as long as its user key. */
+const KEY_ROOM = SLOT_PREFIX_BYTES + 2 * limits.keyBytesMax + 1024
 const CACHED_VIEWS = 2048
 const CACHED_KEY_LENGTH = 64
 

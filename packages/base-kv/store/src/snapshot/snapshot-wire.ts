@@ -3,15 +3,13 @@ import { crc32 } from 'node:zlib'
 import { KvError, logIndex } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { SnapshotHead, SnapshotPart, SnapshotRequest } from '@base-kv/range'
-import { decodeProvenance, encodeProvenance, packPairs, unpackPairs } from '@base-kv/storage'
+import { decodeProvenance, encodeProvenance, keySpaces, packPairs, unpackPairs } from '@base-kv/storage'
 import { snapshotFromWire, snapshotToWire } from '../transport/raft-wire.ts'
-
-const SPACES = ['user', 'local'] as const
 
 export function requestToWire({ indexMin, resume }: SnapshotRequest) {
   if (resume === null) return { indexMin }
   const { view, position } = resume
-  return { indexMin, resumeView: view, resumeSpace: SPACES.indexOf(position.space), resumeKey: position.key }
+  return { indexMin, resumeView: view, resumeSpace: keySpaces.indexOf(position.space), resumeKey: position.key }
 }
 
 /**
@@ -21,7 +19,7 @@ export function requestToWire({ indexMin, resume }: SnapshotRequest) {
 export function requestFromWire(request: v1.PullSnapshotRequest): SnapshotRequest {
   if (!Number.isSafeInteger(request.indexMin)) throw new KvError('BadRequest', 'the snapshot index exceeds 2^53')
   const indexMin = logIndex(request.indexMin)
-  const space = SPACES[request.resumeSpace]
+  const space = keySpaces[request.resumeSpace]
   if (!request.resumeView || !space) return { indexMin, resume: null }
   return { indexMin, resume: { view: request.resumeView, position: { space, key: request.resumeKey } } }
 }
@@ -44,7 +42,7 @@ export async function* snapshotToChunks(
     const pairs = packPairs(part.pairs)
     const urgent = isUrgent()
     await pace(pairs.length, urgent)
-    yield { pairs, crc: crc32(pairs), space: SPACES.indexOf(part.space), ...(urgent && { urgent }) }
+    yield { pairs, crc: crc32(pairs), space: keySpaces.indexOf(part.space), ...(urgent && { urgent }) }
   }
   yield { last: true, itemsTotal: total }
 }
@@ -84,7 +82,7 @@ export class ChunkDecoder {
       this.hasEnded = true
       return null
     }
-    const space = SPACES[chunk.space]
+    const space = keySpaces[chunk.space]
     if (!space || crc32(chunk.pairs) !== chunk.crc) throw corruptChunk()
     const pairs = unpackPairs(chunk.pairs)
     this.#total += pairs.length

@@ -94,7 +94,8 @@ export class StoreBackup {
       onProgress()
     }
     try {
-      yield* snapshotToChunks(sendSnapshot({ id, view, state }, null), pace)
+      // A restored cluster remembers no idempotency keys.
+      yield* snapshotToChunks(sendSnapshot({ id, view, state }, null, ['user', 'local']), pace)
     } finally {
       await view.close()
     }

@@ -3,12 +3,21 @@ import { unknownCommand } from '@base-kv/range'
 import type { Command } from './command.ts'
 import { counterCommands } from './counters.ts'
 import { feedCommands } from './feeds.ts'
+import { idempotencyCommands } from './idempotency.ts'
 import { keyCommands } from './keys.ts'
 import { lifetimeCommands } from './lifetimes.ts'
 import { transactionCommands } from './transactions.ts'
 import { twoPhaseCommands } from './two-phase.ts'
 
-const groups = [keyCommands, transactionCommands, lifetimeCommands, counterCommands, twoPhaseCommands, feedCommands]
+const groups = [
+  keyCommands,
+  transactionCommands,
+  lifetimeCommands,
+  counterCommands,
+  twoPhaseCommands,
+  feedCommands,
+  idempotencyCommands,
+]
 
 /** By kind. */
 export const commands: ReadonlyMap<number, Command> = new Map(groups.flat().map((one) => [one.kind, one]))

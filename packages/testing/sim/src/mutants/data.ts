@@ -645,6 +645,36 @@ export const dataMutants: readonly Mutant[] = [
     seed: 1,
   },
   {
+    id: 'split-drops-idempotency-records',
+    bug: 'the right half of a split forgets its idempotency keys',
+    among: 'data-scenarios',
+    scenario: 'an idempotency key outlasts other writes, changes of its range and one wrong clock',
+    edits: [
+      {
+        package: 'storage',
+        file: 'data/data-store.ts',
+        find: 'idempotencySegments: rightRecords',
+        replace: 'idempotencySegments: []',
+      },
+    ],
+    seed: 1,
+  },
+  {
+    id: 'idempotency-window-by-own-clock',
+    bug: "the leader's own clock ends the window of an idempotency key",
+    among: 'data-scenarios',
+    scenario: 'an idempotency key outlasts other writes, changes of its range and one wrong clock',
+    edits: [
+      {
+        package: 'kv-store',
+        file: 'idempotency-window.ts',
+        find: 'Math.floor(time.passedMs)',
+        replace: 'Math.floor(this.#deps.clock.wallMs())',
+      },
+    ],
+    seed: 1,
+  },
+  {
     id: 'span-not-locked',
     bug: 'a key can be added to a span between its check and the commit',
     among: 'data-scenarios',

@@ -94,8 +94,8 @@ export const stateMutants: readonly Mutant[] = [
       {
         package: 'range',
         file: 'snapshot/snapshot-transfer.ts',
-        find: "for (const space of ['user', 'local'] as const) {",
-        replace: "for (const space of ['user'] as const as readonly ('user' | 'local')[]) {",
+        find: 'spaces: readonly KeySpace[] = keySpaces,',
+        replace: "spaces: readonly KeySpace[] = ['user', 'idempotency'],",
       },
     ],
     seed: 2,

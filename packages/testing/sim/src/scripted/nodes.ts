@@ -12,3 +12,4 @@ export {
   startNodes,
   withBalancers,
 } from './node-cluster.ts'
+export { floodRequestTable, incrementOnce, smallRequestTables } from '../nodes/data/idempotency-scenarios.ts'

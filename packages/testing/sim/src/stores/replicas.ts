@@ -5,7 +5,7 @@
 import { crc32 } from 'node:zlib'
 import { assert, type LogIndex, type RangeId } from '@base-kv/base'
 import { EntryType } from '@base-kv/raft'
-import type { RangeRecord, Storage } from '@base-kv/storage'
+import { keySpaces, type RangeRecord, type Storage } from '@base-kv/storage'
 import { Configurations } from '../checkers/configurations.ts'
 import { must } from '../checkers/violation.ts'
 import { actAs } from '../process-time.ts'
@@ -211,7 +211,7 @@ async function digestOf(machine: Machine, storage: Storage, id: RangeId): Promis
     const data = storage.data.range(id)
     const parts = [`state ${mixBytes(1, data.record.state)}`]
     await using view = data.readView()
-    for (const space of ['user', 'local'] as const) {
+    for (const space of keySpaces) {
       await using iterator = view.scan(space, { start: null, end: null })
       let hash = 1
       let count = 0

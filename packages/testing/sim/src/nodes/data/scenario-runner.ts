@@ -10,6 +10,7 @@ import type { Outcome } from '../../stores/stage.ts'
 import { coordinationScenarios } from './coordination-scenarios.ts'
 import { expiryScenarios } from './expiry-scenarios.ts'
 import { followerReadScenarios } from './follower-read-scenarios.ts'
+import { idempotencyScenarios } from './idempotency-scenarios.ts'
 import { isolationScenarios } from './isolation-scenarios.ts'
 import { lockScenarios } from './lock-scenarios.ts'
 import { prepareScenarios } from './prepare-scenarios.ts'
@@ -46,6 +47,7 @@ export const dataScenarios = Object.entries({
   ...waitScenarios,
   ...isolationScenarios,
   ...spanScenarios,
+  ...idempotencyScenarios,
 })
 
 /** Call it inside a simulation. */
