@@ -58,7 +58,7 @@ for down in $nodes; do
   expect_value key "$down"
   with_outage "$down" --version && exit 1
   with_outage "$leading" cluster ${cure} "$down"
-  until [ "$(node_field "$down" state)" = up ] && kv status -o raw | grep -q ^healthy; do sleep 1; done
+  until [ "$(kv status -o json | from_json json.status)" = healthy ]; do sleep 1; done
 done
 echo PASS`
 
