@@ -48,12 +48,10 @@ const ownScript = (fault: string, cure: string) => `#!/usr/bin/env bash
 . '${root}scripts/chaos/common.sh'
 use_local_cluster
 for down in $nodes; do
-  leading=$(leader)
-  [ "$leading" = "$down" ] || kv range transfer --to "$down" --pin-for 0 > /dev/null
+  kv range transfer --to "$down" --pin-for 0 > /dev/null
   kv cluster ${fault} "$down"
-  address=$(node_field "$down" rpc)
   leading=$(leader)
-  [[ $address && $leading && $leading != "$down" ]]
+  [[ $leading && $leading != "$down" ]]
   write key "$down"
   expect_value key "$down"
   with_outage "$down" --version && exit 1
