@@ -136,3 +136,14 @@ describe('the wheel', () => {
     expect(rung).toBe(1000)
   })
 })
+
+test('an overdue alarm gives the platform no negative delay, about which Node.js would warn', () => {
+  const delays: number[] = []
+  let nowMs = 1_000
+  const clock = { monotonicMs: () => nowMs, wallMs: () => nowMs }
+  const wheel = new Wheel({ tickMs: 5 }, { clock, timers: { after: (delayMs) => (delays.push(delayMs), () => {}) } })
+  wheel.set(new CallAlarm(() => {}), 500)
+  nowMs += 50
+  wheel.set(new CallAlarm(() => {}), -20)
+  expect(delays).toEqual([100, 0])
+})

@@ -144,7 +144,7 @@ export class Wheel {
   #arm(tick: number, nowMs: number): void {
     this.#stopTimer?.()
     this.#nextTick = Math.min(tick, Math.floor(nowMs / this.#tickMs) + sleepTicksMax)
-    this.#stopTimer = this.#timers.after(this.#nextTick * this.#tickMs - nowMs, () => this.#advance())
+    this.#stopTimer = this.#timers.after(Math.max(0, this.#nextTick * this.#tickMs - nowMs), () => this.#advance())
   }
 
   #disarm(): void {
