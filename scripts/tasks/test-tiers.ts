@@ -69,7 +69,7 @@ export const slowUnitFiles: readonly string[] = [
   ]),
   ...filesIn('packages/balance/balancers/test', ['copysets', 'headroom']),
   ...filesIn('packages/testing/sim/test', ['balance-reasons']),
-  ...filesIn('packages/base-kv/client/test', ['failures']),
+  ...filesIn('packages/base-kv/client/test', ['failures', 'waiting']),
   ...filesIn('packages/base-kv/storage/test', ['power-cut']),
   ...filesIn('packages/base-kv/store/test', ['delegated-snapshots', 'log-retention']),
   ...filesIn('packages/mqtt/dist-worker/test', ['routes', 'spread']),

@@ -7,6 +7,14 @@ export const cancelled = (signal: AbortSignal): KvError =>
     cause: signal.reason,
   })
 
+/** For a call that no node can have applied. */
+export const notStarted = (signal: AbortSignal): KvError =>
+  new KvError('Cancelled', 'the call was aborted', {
+    hint: "it was not applied; the signal's reason is in the error's `cause`",
+    cause: signal.reason,
+    applied: 'no',
+  })
+
 /** Its hint says that the write may have been applied. */
 export const cancelledWrite = (reason: unknown): KvError =>
   new KvError('Cancelled', 'the call was aborted', { cause: reason })

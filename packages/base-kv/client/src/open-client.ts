@@ -272,42 +272,43 @@ class ClusterClient implements SnapshotClient {
     return new SnapshotCalls(client.#deps)
   }
 
-  async describe(options: DescribeOptions = {}): Promise<ClusterDescription> {
-    const { timeoutMs, rangeIds, keys, probeMs } = this.#withTimeout(options)
-    const choice = rangeIds || keys ? { rangeIds: rangeIds ?? [], keys: keys ?? [] } : undefined
-    return describeCluster(this.#router, timeoutMs, choice, probeMs)
+  describe(options: DescribeOptions = {}): Promise<ClusterDescription> {
+    return this.#manage(options, (router, { timeoutMs, rangeIds, keys, probeMs }) => {
+      const choice = rangeIds || keys ? { rangeIds: rangeIds ?? [], keys: keys ?? [] } : undefined
+      return describeCluster(router, timeoutMs, choice, probeMs)
+    })
   }
 
-  async transfer(options: TransferOptions): Promise<v1.RangeDescriptor.$Properties> {
-    return transferLeadership(this.#router, this.#withTimeout(options))
+  transfer(options: TransferOptions): Promise<v1.RangeDescriptor.$Properties> {
+    return this.#manage(options, transferLeadership)
   }
 
-  async changeReplicas(options: ChangeReplicasOptions): Promise<v1.RangeDescriptor.$Properties> {
-    return changeReplicas(this.#router, this.#withTimeout(options, options?.rangeId))
+  changeReplicas(options: ChangeReplicasOptions): Promise<v1.RangeDescriptor.$Properties> {
+    return this.#manage(options, changeReplicas, options?.rangeId)
   }
 
-  async merge(options: MergeOptions): Promise<v1.RangeDescriptor.$Properties> {
-    return mergeRanges(this.#router, this.#withTimeout(options, options?.rightId))
+  merge(options: MergeOptions): Promise<v1.RangeDescriptor.$Properties> {
+    return this.#manage(options, mergeRanges, options?.rightId)
   }
 
-  async split(options: SplitOptions): Promise<SplitResult> {
-    return splitRange(this.#router, this.#withTimeout(options))
+  split(options: SplitOptions): Promise<SplitResult> {
+    return this.#manage(options, splitRange)
   }
 
   compact(options: CompactOptions = {}): Promise<NodeCompaction[]> {
-    return compactStores(this.#router, options)
+    return this.#manage({}, (router) => compactStores(router, options))
   }
 
-  async recover(options: RecoverOptions): Promise<v1.RangeDescriptor.$Properties> {
-    return recoverRange(this.#router, this.#withTimeout(options, options?.rangeId))
+  recover(options: RecoverOptions): Promise<v1.RangeDescriptor.$Properties> {
+    return this.#manage(options, recoverRange, options?.rangeId)
   }
 
-  async recreate(options: RecreateOptions): Promise<string[]> {
-    return recreateKeys(this.#router, this.#withTimeout(options))
+  recreate(options: RecreateOptions): Promise<string[]> {
+    return this.#manage(options, recreateKeys)
   }
 
-  async discardReplica(options: DiscardOptions): Promise<boolean> {
-    return discardReplica(this.#router, this.#withTimeout(options))
+  discardReplica(options: DiscardOptions): Promise<boolean> {
+    return this.#manage(options, discardReplica)
   }
 
   close(): void {
@@ -324,15 +325,23 @@ class ClusterClient implements SnapshotClient {
     return this.#call(() => request, decode, options, PUT_OPTIONS)
   }
 
-  /** @param watchedRange the range that the call may copy or verify, whose progress extends the default timeout */
-  #withTimeout<T extends { readonly timeoutMs?: number }>(options: T, watchedRange?: string): Timed<T> {
-    const timeoutMs = coerceTimeout(options?.timeoutMs)
-    return {
-      ...options,
-      timeoutMs: timeoutMs ?? this.#settings.timeoutMs,
-      isFixed: timeoutMs !== undefined,
-      watchedRange,
-    }
+  /**
+   * Runs a management call when there is room, with the time that is left.
+   * @param watchedRange the range that the call may copy or verify, whose progress extends the default timeout
+   */
+  async #manage<T extends { readonly timeoutMs?: number }, Result>(
+    options: T,
+    call: (router: Router, options: Timed<T>) => Promise<Result>,
+    watchedRange?: string,
+  ): Promise<Result> {
+    const router = this.#router
+    const given = coerceTimeout(options?.timeoutMs)
+    const timeoutMs = given ?? this.#settings.timeoutMs
+    const timed = { ...options, timeoutMs, isFixed: given !== undefined, watchedRange }
+    const sinceMs = router.nowMs
+    using _ = { [Symbol.dispose]: await router.queues.calls.enter(timeoutMs) }
+    timed.timeoutMs = Math.max(1, timeoutMs - Math.floor(router.nowMs - sinceMs))
+    return await call(router, timed)
   }
 
   #call<T>(

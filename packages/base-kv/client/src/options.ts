@@ -47,14 +47,14 @@ export interface ClientOptions {
   readonly attemptTimeoutMs?: number
   /** Maximum value size. Set it to the cluster's `limits.valueBytesMax`. Default 1 MiB. */
   readonly valueBytesMax?: number
-  /** Maximum concurrent operations; further calls fail with `TryLater`. Default 16,384. */
+  /** Maximum operations in progress; further calls wait, until their deadline. Default 16,384. */
   readonly inFlightMax?: number
   readonly log?: Log
 }
 
 export interface CallOptions {
   readonly timeoutMs?: number
-  /** Ends a data call with `Cancelled`. A write may still be applied. */
+  /** Ends a data call with `Cancelled`. A write may still be applied, unless the error's `applied` is `no`. */
   readonly signal?: AbortSignal | undefined
 }
 

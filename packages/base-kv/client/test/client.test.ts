@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit'
 import { type SnapshotClient, openClient } from '../src/internal.ts'
 import { realDeps } from '../src/options.ts'
-import { closing, collect, errorFrom, open, openCluster, openOnVirtualTime, startCluster, textOf } from './opened.ts'
+import { closing, collect, errorFrom, open, openCluster, startCluster, textOf } from './opened.ts'
 
 describe('basic operations', () => {
   test('puts, gets, deletes, compares and sets, and batches', async () => {
@@ -127,20 +127,6 @@ describe('refused before anything is sent', () => {
     expect(error).toMatchObject({ code: 'BadRequest', message: expect.stringMatching(message) })
     expect(error.hint).toBeTruthy()
     expect(cluster.nodes[0]!.ops).toBe(0)
-  })
-
-  test('too many operations in flight', async () => {
-    const cluster = await startCluster(1)
-    const { client, time } = openOnVirtualTime({ endpoints: cluster.endpoints, inFlightMax: 3 })
-    const answers = cluster.fate
-    cluster.fate = () => ({ kind: 'silence', applied: false })
-    const calls = Array.from({ length: 4 }, () => errorFrom(client.get('k', { timeoutMs: 100 })))
-    expect(await calls[3]).toMatchObject({ code: 'TryLater', applied: 'no' })
-    await until(() => cluster.nodes[0]!.ops === 3)
-    time.advance(110)
-    expect((await Promise.all(calls.slice(0, 3))).map(({ code }) => code)).toEqual(Array(3).fill('DeadlineExceeded'))
-    cluster.fate = answers
-    expect(await client.get('k')).toBeUndefined()
   })
 
   test('invalid endpoints', () => {

@@ -17,6 +17,8 @@ export type Fate =
   | { readonly kind: 'sayUnknown' }
   | { readonly kind: 'applyAndBreak' }
   | { readonly kind: 'break' }
+  /** Ends only the operation's stream, with OK. */
+  | { readonly kind: 'endStream' }
   | { readonly kind: 'silence'; readonly applied: boolean }
   /** Reports the range's position, as a node does after receiving an old one. */
   | { readonly kind: 'correct'; readonly code: v1.ReplyCode; readonly position: number }
@@ -271,6 +273,9 @@ export class FakeNode {
         return 'break'
       case 'break':
         return 'break'
+      case 'endStream':
+        stream.end()
+        return undefined
       case 'silence':
         if (fate.applied) apply()
         return undefined

@@ -1,8 +1,8 @@
 /** Long-lived streams against a real server, whose limit on the calls of a connection the simulator does not model. */
 import { expect, test } from '@jest/globals'
-import { limits, silentLog } from '@base-kv/base'
+import { silentLog } from '@base-kv/base'
 import { openChannel, type RpcChannel, startRpcServer } from '@base-kv/rpc'
-import { reserveStream, StreamChannels } from '../src/connections/long-streams.ts'
+import { StreamChannels } from '../src/connections/long-streams.ts'
 import { closing } from './opened.ts'
 
 const EMPTY = new Uint8Array()
@@ -39,13 +39,4 @@ test('an ended stream frees its place on the shared connection', () => {
   while (channels.take(stop.signal) === shared);
   stop.abort()
   expect(channels.take(new AbortController().signal)).toBe(shared)
-})
-
-test('a client at its limit is refused until a stream ends, and other clients are not', () => {
-  const client = {}
-  const releases = Array.from({ length: limits.clientStreamsMax }, () => reserveStream(client))
-  expect(() => reserveStream(client)).toThrow('already has 10000 open watches')
-  reserveStream({})
-  releases[0]!()
-  reserveStream(client)
 })

@@ -98,6 +98,8 @@ export interface KvErrorOptions {
   readonly cause?: unknown
   /** Defaults to the reason of the cause. */
   readonly reason?: ErrorReason | undefined
+  /** For a request that is known not to have been applied, although its code leaves that open. It stays in this process. */
+  readonly applied?: 'no'
 }
 
 /** Exposes V8's stack trace depth setting. */
@@ -123,6 +125,7 @@ export class KvError extends Error {
     const reason = options.reason ?? (options.cause instanceof KvError ? options.cause.reason : undefined)
     // Not enumerable, so that it does not show in comparisons and JSON.
     if (reason) Object.defineProperty(this, 'reason', { value: reason, writable: true })
+    if (options.applied) Object.defineProperty(this, 'applied', { value: options.applied })
   }
 
   get applied(): Applied {

@@ -241,22 +241,25 @@ for (const stopped of [2, 3]) {
   })
 }
 
-test('only an aborted write says that it may have been applied', async () => {
+test('only an aborted write that was sent says that it may have been applied', async () => {
   const { client } = await start()
   const stop = new AbortController()
   const { signal } = stop
   const watch = client.watch({ key: 'k' }, { signal })
   await watch.ready
+  const sent = client.put('sent', 'v', { signal })
+  await sleep(0)
   const calls = [
     watch[Symbol.asyncIterator]().next(),
     client.count({}, { signal }),
     client.get('k', { signal }),
-    client.put('other', 'v', { signal }),
+    client.put('unsent', 'v', { signal }),
+    sent,
   ]
   stop.abort()
   const errors = await Promise.all(calls.map((call) => call.catch((error) => error)))
   expect(errors.map(({ code }) => code)).toEqual(calls.map(() => 'Cancelled'))
-  expect(errors.map(({ hint }) => hint.includes('may have been applied'))).toEqual([false, false, false, true])
+  expect(errors.map(({ hint }) => hint.includes('may have been applied'))).toEqual([false, false, false, false, true])
 })
 
 test('metrics show stuck intents, aborted attempts and overdue keys', async () => {

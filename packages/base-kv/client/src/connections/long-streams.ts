@@ -3,7 +3,6 @@
  * further ones without a timeout or an error. So that other calls never wait in that queue, most long-lived streams use
  * connections of their own.
  */
-import { KvError, limits } from '@base-kv/base'
 import type { RpcChannel } from '@base-kv/rpc'
 import { onAbort } from '../abort.ts'
 
@@ -11,25 +10,6 @@ import { onAbort } from '../abort.ts'
 const SHARED_STREAMS_MAX = 64
 /** Half of the node's limit, because a cancelled stream counts there until its reset has arrived. */
 const DEDICATED_STREAMS_MAX = 2_048
-
-const reserved = new WeakMap<object, number>()
-
-/**
- * Counts one long-lived stream towards the client's limit. Keep the reservation across reconnections.
- * @param router identifies the client
- * @returns releases the reservation; call it once
- * @throws KvError TryLater at the limit
- */
-export function reserveStream(router: object): () => void {
-  const count = reserved.get(router) ?? 0
-  if (count >= limits.clientStreamsMax) {
-    throw new KvError('TryLater', `this client already has ${count} open watches and waiting calls`, {
-      hint: 'close some, watch a common prefix instead of many keys, or open another client',
-    })
-  }
-  reserved.set(router, count + 1)
-  return () => void reserved.set(router, (reserved.get(router) ?? 1) - 1)
-}
 
 interface Slots {
   readonly channel: RpcChannel

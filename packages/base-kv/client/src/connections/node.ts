@@ -1,5 +1,6 @@
 /**
- * The client's connection to one node, and the pipeline on it.
+ * The client's connection to one node, and the pipelines on it. Renewals have a pipeline of their own, which the flow control
+ * of a bulk load does not hold up.
  *
  *   idle        not connected; after a failure, backing off exponentially
  *   connecting  Describe was sent; no operation is sent until its reply proves that the peer is a node of this cluster
@@ -11,7 +12,7 @@
  */
 import { KvError, type Log, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
-import { type ClientBidi, type RpcChannel, tokenOptions } from '@base-kv/rpc'
+import { type RpcChannel, tokenOptions } from '@base-kv/rpc'
 import { type EpochGuard, ForeignClusterError } from './epoch-guard.ts'
 import { StreamChannels } from './long-streams.ts'
 import { withTokenOutage } from './no-node-error.ts'
@@ -33,6 +34,8 @@ export interface NodeOwner {
   opened(node: Node): void
   /** The connection failed to open, or was lost. */
   lost(node: Node, error: KvError, left: UnfinishedOperations & { readonly wasOpen: boolean }): void
+  /** One pipeline has ended, and the connection remains. */
+  interrupted(node: Node, error: KvError, left: UnfinishedOperations): void
   answered(node: Node, operation: Operation, result: v1.PipelineResult.$Properties): void
   /** @param isComplete the reply lists all of the store's ranges */
   described(node: Node, reply: v1.DescribeReply, isComplete: boolean): void
@@ -66,9 +69,10 @@ export class Node {
   #state: NodeState = 'idle'
   #channel: RpcChannel | undefined
   #streamChannels: StreamChannels | undefined
-  /** Invariant: both set exactly while open. */
-  #stream: ClientBidi | undefined
+  /** Invariant: set exactly while open. */
   #pipeline: Pipeline | undefined
+  /** Opened by the first renewal. If it ends before the connection does, renewals use the main pipeline. */
+  #renewals: Pipeline | 'ended' | undefined
   /** Identifies the connection attempt, so that events of earlier ones are dropped. */
   #dialNumber = 0
   #failures = 0
@@ -106,12 +110,14 @@ export class Node {
 
   /** Queues an operation. Call it only while the connection is open. */
   submit(operation: Operation): void {
-    this.#pipeline?.enqueue(operation)
+    const own = operation.isRenewal ? (this.#renewals ??= this.#openRenewals()) : undefined
+    const pipeline = own instanceof Pipeline ? own : this.#pipeline
+    pipeline?.enqueue(operation)
   }
 
   /** Whether the operation is in this node's send queue. */
   queues(operation: Operation): boolean {
-    return this.#pipeline?.queues(operation) ?? false
+    return this.#pipelines.some((pipeline) => pipeline.queues(operation))
   }
 
   /** Whether operations wait to be written. */
@@ -121,7 +127,7 @@ export class Node {
 
   /** Its unanswered operations, except for stale reads. */
   leaderOperations(): Operation[] {
-    return this.#pipeline?.operations.filter(({ isStale }) => !isStale) ?? []
+    return this.#pipelines.flatMap(({ operations }) => operations).filter(({ isStale }) => !isStale)
   }
 
   /** Connects if the node is idle and its backoff has ended or is ignored. */
@@ -134,7 +140,7 @@ export class Node {
     this.describe(this.#settings.connectTimeoutMs).then(
       (reply) => {
         if (dialNumber !== this.#dialNumber) return
-        if (!this.#deps.epochs.isUndetermined(reply)) this.#open(dialNumber)
+        if (!this.#deps.epochs.isUndetermined(reply)) this.#open()
         else this.#lost(new KvError('TryLater', `${this.address} has no range and has not reached another node`))
       },
       (thrown: unknown) => dialNumber === this.#dialNumber && this.#lost(toKvError(thrown)),
@@ -155,8 +161,8 @@ export class Node {
   }
 
   /**
-   * Like `serverStream`, for a call that stays open indefinitely. Such calls never delay the others. The caller holds a
-   * reservation from `reserveStream`, and aborts `signal` when it is done with the call, however that ended.
+   * Like `serverStream`, for a call that stays open indefinitely. Such calls never delay the others. The caller has
+   * room in `CallQueues.longStreams`, and aborts `signal` when it is done with the call, however that ended.
    */
   longStream(path: string, request: Uint8Array, signal: AbortSignal): AsyncIterable<Buffer> {
     const shared = this.#openedChannel()
@@ -239,40 +245,52 @@ export class Node {
     return this.#deps.openChannel(this.address, options)
   }
 
-  #open(dialNumber: number): void {
-    const isCurrent = (): boolean => dialNumber === this.#dialNumber
-    const stream = this.#openedChannel().bidi(
-      '/basekv.v1.KV/Pipeline',
-      {
-        onMessage: (frame) => isCurrent() && pipeline.received(frame),
-        onDrain: () => isCurrent() && pipeline.drained(),
-        onEnd: (error) => isCurrent() && (error === undefined ? this.#endedGracefully() : this.#lost(error)),
-      },
-      { metadata: { ...this.#metadata, client_id: this.#deps.clientId } },
-    )
-    const pipeline = new Pipeline(stream, {
-      answered: (operation, result) => this.#owner.answered(this, operation, result),
-      served: () => (this.servedMs = this.#deps.clock.monotonicMs()),
-      garbled: (error) => isCurrent() && this.#lost(error),
-    })
-    this.#stream = stream
-    this.#pipeline = pipeline
+  get #pipelines(): Pipeline[] {
+    return [this.#renewals, this.#pipeline].filter((pipeline) => pipeline instanceof Pipeline)
+  }
+
+  #open(): void {
+    this.#pipeline = this.#openPipeline((error, left) => this.#lost(error, left))
     this.#state = 'open'
     this.#failures = 0
     this.#lastError = undefined
     this.#owner.opened(this)
   }
 
-  /**
-   * A stopping node ends the stream with OK. The protocol guarantees that it has answered every operation that it
-   * accepted and reads no more, so the unanswered ones were not applied.
-   */
-  #endedGracefully(): void {
-    const error = new KvError('TryLater', `${this.address} is not accepting operations`, { hint: 'it is stopping' })
-    this.#lost(error, ({ written, unwritten }) => ({ written: [], unwritten: [...written, ...unwritten] }))
+  /** A stopping node ends an idle pipeline first, and must still be able to answer on the other. */
+  #openRenewals(): Pipeline {
+    return this.#openPipeline((error, left) => {
+      this.#renewals = 'ended'
+      this.#owner.interrupted(this, error, left)
+    })
   }
 
-  #lost(error: KvError, classify: (left: UnfinishedOperations) => UnfinishedOperations = (left) => left): void {
+  /** @param onEnd not called if the connection is torn down first */
+  #openPipeline(onEnd: (error: KvError, left: UnfinishedOperations) => void): Pipeline {
+    const ended = (error: KvError | undefined): void => {
+      if (pipeline.isClosed) return
+      const { written, unwritten } = pipeline.close()
+      if (error) return onEnd(error, { written, unwritten })
+      // A stopping node ends the stream with OK. The protocol guarantees that it has answered every operation that it
+      // accepted and reads no more, so the unanswered ones were not applied.
+      const stopping = new KvError('TryLater', `${this.address} is not accepting operations`, { hint: 'it is stopping' })
+      onEnd(stopping, { written: [], unwritten: [...written, ...unwritten] })
+    }
+    const stream = this.#openedChannel().bidi(
+      '/basekv.v1.KV/Pipeline',
+      { onMessage: (frame) => pipeline.received(frame), onDrain: () => pipeline.drained(), onEnd: ended },
+      { metadata: { ...this.#metadata, client_id: this.#deps.clientId } },
+    )
+    const pipeline = new Pipeline(stream, {
+      answered: (operation, result) => this.#owner.answered(this, operation, result),
+      served: () => (this.servedMs = this.#deps.clock.monotonicMs()),
+      garbled: ended,
+    })
+    return pipeline
+  }
+
+  /** @param ended the operations of a pipeline that is closed already */
+  #lost(error: KvError, ...ended: UnfinishedOperations[]): void {
     const wasOpen = this.#state === 'open'
     this.#state = 'idle'
     this.#lastError = error
@@ -280,24 +298,22 @@ export class Node {
     const pauseMs = Math.min(redialMinMs * 2 ** (this.#failures - 1), redialMaxMs)
     this.#dialAgainMs = this.#deps.clock.monotonicMs() + pauseMs / 2 + this.#deps.random.below(Math.ceil(pauseMs / 2))
     this.#deps.log.debug('node lost', { address: this.address, wasOpen, code: error.code, reason: error.message })
-    this.#owner.lost(this, error, { ...classify(this.#tearDown()), wasOpen })
+    this.#owner.lost(this, error, { ...this.#tearDown(...ended), wasOpen })
   }
 
-  #tearDown(): UnfinishedOperations {
+  #tearDown(...ended: UnfinishedOperations[]): UnfinishedOperations {
     this.#dialNumber++
-    const left = this.#pipeline?.close() ?? { written: [], unwritten: [] }
-    const stream = this.#stream
+    const left = [...this.#pipelines.map((pipeline) => pipeline.close()), ...ended]
     const channel = this.#channel
     const streamChannels = this.#streamChannels
     this.#streamChannels = undefined
     this.#pipeline = undefined
-    this.#stream = undefined
+    this.#renewals = undefined
     // Always reconnect with a new channel, which cannot inherit a fault of the old one.
     this.#channel = undefined
     this.#describing = undefined
-    stream?.cancel()
     channel?.close()
     streamChannels?.close()
-    return left
+    return { written: left.flatMap(({ written }) => written), unwritten: left.flatMap(({ unwritten }) => unwritten) }
   }
 }

@@ -52,6 +52,10 @@ export class Pipeline {
     return this.#queue.has(operation)
   }
 
+  get isClosed(): boolean {
+    return this.#isClosed
+  }
+
   get hasQueued(): boolean {
     return this.#queue.size > 0
   }
@@ -113,11 +117,12 @@ export class Pipeline {
   }
 
   /**
-   * Ends the pipeline.
+   * Ends the pipeline, and cancels its stream.
    * @returns what was written and not answered, and what was never written
    */
   close(): { written: Operation[]; unwritten: Operation[] } {
     this.#isClosed = true
+    this.#stream.cancel()
     const written = [...this.#inFlight.values()]
     for (const operation of written) this.forget(operation)
     const unwritten = [...this.#queue]

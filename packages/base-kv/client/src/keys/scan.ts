@@ -162,10 +162,14 @@ async function* streamedPages(
   let rest = span
   let left = total
   let pageSinceMs = router.nowMs
+  const leftMs = (): number => Math.max(pageSinceMs + options.timeoutMs - router.nowMs, 0)
+  // Kept across retries, but only until a reply: the consumer may start further scans, or never come back.
+  let release: (() => void) | undefined
+  using _ = { [Symbol.dispose]: () => release?.() }
   while (!isEmptySpan(rest)) {
-    const leftMs = pageSinceMs + options.timeoutMs - router.nowMs
+    release ??= await router.queues.calls.enter(leftMs(), signal)
     const first = reverse ? lastKeyBefore(rest.end) : rest.start
-    const node = await abortable(router.reach(first, isStale, Math.max(leftMs, 0)), signal)
+    const node = await abortable(router.reach(first, isStale, leftMs()), signal)
     const part = intersect(rest, router.routeOf(first)?.boundary ?? wholeKeySpace) ?? rest
     const scan = { ...part, ...flags, limit: left === Infinity ? 0 : left, consistency }
     const [path, request] =
@@ -177,10 +181,9 @@ async function* streamedPages(
     try {
       for (;;) {
         const next = isStale ? pages.next() : router.whileLeading(node, first, pages.next())
-        const page = await abortable(
-          nextPage(router, next, stop, pageSinceMs + options.timeoutMs - router.nowMs),
-          signal,
-        )
+        const page = await abortable(nextPage(router, next, stop, leftMs()), signal)
+        release?.()
+        release = undefined
         if (page === undefined) break
         const last = page.at(-1)
         if (last === undefined) continue
@@ -216,7 +219,7 @@ async function nextPage(
     isLate = true
     stop.abort()
   })
-  router.wheel.set(alarm, Math.max(timeoutMs, 0))
+  router.wheel.set(alarm, timeoutMs)
   try {
     const { done, value } = await next
     if (done) return undefined

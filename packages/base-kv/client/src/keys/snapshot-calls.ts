@@ -82,6 +82,9 @@ export class SnapshotCalls {
     const sinceMs = router.nowMs
     const leftMs = (): number => Math.max(1, sinceMs + timeoutMs - router.nowMs)
     for (let refusal: KvError | undefined; ;) {
+      // Renewals and closes do not wait. The nodes' limit on open snapshots bounds their number.
+      const release = method === 'OpenSnapshot' ? await router.queues.calls.enter(leftMs(), signal) : () => {}
+      using _ = { [Symbol.dispose]: release }
       const node = await abortable(router.reach(key, false, leftMs()), signal)
       const call = node.unary(`/basekv.v1.KV/${method}`, request, leftMs())
       const answered = router.whileLeading(node, key, call).catch(toKvError)
@@ -90,6 +93,8 @@ export class SnapshotCalls {
         throw thrown
       })
       if (!(reply instanceof KvError)) return reply
+      // The pause must leave room for the scans of the open snapshots, whose end this call may be waiting for.
+      release()
       // A node that was left for a new leader may still answer.
       onAbandoned?.(call)
       // These calls change no keys, so their outcome is never unknown. An earlier refusal explains more than a timeout.

@@ -1,7 +1,7 @@
 /** Leases and locks. Both are a key with a TTL that its creator renews; a lock is one that others wait for. */
 import { isRetryableIfIdempotent, KvError, type Random, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
-import { abortable, cancelled, onAbort } from '../abort.ts'
+import { abortable, cancelled, notStarted, onAbort } from '../abort.ts'
 import { coerceCallOptions, RENEW_OPTIONS } from '../arguments/call-options.ts'
 import { checkCallOptions, checkFields, checkFlag } from '../arguments/check-arguments.ts'
 import { Claim, type ClaimDeps, deleteIfUnchanged } from './claim.ts'
@@ -92,7 +92,7 @@ export async function renew(keyAt: KeyAt, options: RenewOptions | undefined, dep
   const ttlMs = options?.ttlMs ?? undefined
   const { request, decode } = encodeRenew(keyAt, ttlMs)
   const { timeoutMs = deps.timeoutMs, signal } = coerceCallOptions(options, RENEW_OPTIONS)
-  if (signal?.aborted) throw cancelled(signal)
+  if (signal?.aborted) throw notStarted(signal)
   const held =
     keyAt instanceof HeldKey ? keyAt : heldByClient.get(deps.closed)?.get(heldId(request.key, keyAt.revision))
   const send = (): Promise<Uint8Array> => deps.send(request, { timeoutMs, signal })

@@ -1,10 +1,9 @@
 /** Waiting for a lock in the queue that its range's leader keeps. */
 import { isRetryableIfIdempotent, KvError, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
-import { abortable, cancelled, onAbort } from '../abort.ts'
+import { abortable, cancelled, notStarted, onAbort } from '../abort.ts'
 import { checkCallOptions } from '../arguments/check-arguments.ts'
 import { claim, type LeaseDeps, type Lock, type LockOptions } from './lease.ts'
-import { reserveStream } from '../connections/long-streams.ts'
 import type { Bytes } from '../options.ts'
 import { badRequest, checkedKey, ownBytes } from '../keys/request.ts'
 import { StreamNodes } from '../connections/stream-nodes.ts'
@@ -30,6 +29,7 @@ export async function lock(name: Bytes, options: WaitOptions, deps: LeaseDeps): 
   if (waitMs !== undefined && !(typeof waitMs === 'number' && waitMs >= 0))
     throw badRequest(`invalid waitMs ${String(waitMs)}`, 'pass a time in milliseconds')
   const key = ownBytes(checkedKey(name))
+  if (options.signal?.aborted) throw notStarted(options.signal)
   // A request in flight must not outlast a short wait by much.
   const claimed = { timeoutMs: Math.min(deps.timeoutMs, Math.max(waitMs ?? Infinity, REQUEST_MIN_MS)), ...given }
   const stop = new AbortController()
@@ -56,7 +56,9 @@ export async function lock(name: Bytes, options: WaitOptions, deps: LeaseDeps): 
       if (!isPatient || (hasNoConnection && !wasServed)) throw thrown
       return ignoreTransient(thrown)
     })
-    if (!held) onAbort(stop.signal, reserveStream(deps.router))
+    // Watches may keep all the room permanently, so this wait has a limit even without `waitMs`.
+    const roomTimeoutMs = waitMs ?? given.timeoutMs ?? deps.timeoutMs
+    if (!held) onAbort(stop.signal, await deps.router.queues.longStreams.enter(roomTimeoutMs, stop.signal))
     while (!held) {
       await waiter.untilNext()
       // The client has waited through any outage so far, so one that begins now should not end the wait either.

@@ -9,11 +9,14 @@ import { isRetryableIfIdempotent, KvError, toKvError } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
 import { readBackHint } from '../hints.ts'
 import type { Request } from '../keys/request.ts'
+import type { WaitingCall } from './call-queue.ts'
 import { Alarm } from './wheel.ts'
 
 export interface OperationOwner {
   /** Set by the first operation that succeeds. */
   wasServed: boolean
+  /** The operation has got room. */
+  start(operation: Operation): void
   /** The operation's timer fired before it settled. */
   expired(operation: Operation): void
   settled(operation: Operation): void
@@ -31,21 +34,24 @@ export interface OperationOptions {
 
 /**
  * Where an operation is until it settles.
+ * - `waiting`: in a `CallQueue`, because the client has too many operations in progress.
  * - `unconnected`: in `PendingRequests`, because no node is connected.
  * - `queued`: in the send queue of a node's pipeline.
  * - `written`: sent to a node, and not answered.
  * - `backingOff`: waiting for its next attempt, or for its deadline if too little time is left for one.
  */
-export type OperationState = 'unconnected' | 'queued' | 'written' | 'backingOff'
+export type OperationState = 'waiting' | 'unconnected' | 'queued' | 'written' | 'backingOff'
 
 /** Upper bound on how long a node waits for a leader. Only shorter timeouts need to be sent. */
 const NODE_TIMEOUT_MS = 4_000
 
 /** Extends `Alarm` so that attempt timeouts and the deadline need no separate timer object. */
-export class Operation extends Alarm {
+export class Operation extends Alarm implements WaitingCall {
   readonly request: Request
   readonly timeoutMs: number
-  readonly sinceMs: number
+  /** When it got room in its `CallQueue`, or until then when it began to wait. */
+  sinceMs: number
+  hasRoom = false
   readonly deadlineMs: number
   /** Reused for every attempt. The pipeline assigns `id`. */
   readonly wire: v1.RawPipelineOp.$Properties
@@ -115,10 +121,21 @@ export class Operation extends Alarm {
     return this.request.body.length
   }
 
+  /** It keeps a lock or lease alive, so it must not wait for the other operations. */
+  get isRenewal(): boolean {
+    return this.request.kind === 'renew'
+  }
+
+  /** Whether a node may have applied it. */
+  get mayBeApplied(): boolean {
+    return this.request.isWrite && (this.#isTainted || this.state === 'written')
+  }
+
   /** It is derived, because only timeouts and failovers read it, whereas every request would have to write it. */
   get state(): OperationState {
     if (this.pipeline !== undefined) return 'written'
     if (this.queue?.has(this)) return 'queued'
+    if (!this.hasRoom) return 'waiting'
     return this.address === undefined ? 'unconnected' : 'backingOff'
   }
 
@@ -139,6 +156,10 @@ export class Operation extends Alarm {
 
   whenSettled(run: () => void): void {
     ;(this.#onSettled ??= []).push(run)
+  }
+
+  start(): void {
+    this.#owner.start(this)
   }
 
   override ring(): void {
@@ -171,7 +192,7 @@ export class Operation extends Alarm {
 
   /** Fails the operation, with `OutcomeUnknown` if an earlier attempt may have been applied. */
   fail(error: KvError): void {
-    const mayBeApplied = this.request.isWrite && (this.#isTainted || this.state === 'written')
+    const { mayBeApplied } = this
     if (!this.#settle()) return
     this.isInDoubt =
       mayBeApplied && !this.isOutsideWindow && (isRetryableIfIdempotent(error) || error.code === 'Cancelled')

@@ -4,12 +4,14 @@
  *
  * The deadline of an operation applies in each `OperationState`.
  */
-import { formatSize, isRetryableIfIdempotent, KvError, limits, type Random } from '@base-kv/base'
+import { isRetryableIfIdempotent, KvError, type Random } from '@base-kv/base'
 import type { Route } from '@base-kv/landscape'
 import { v1 } from '@base-kv/protocol'
-import { cancelled, cancelledWrite, onAbort } from '../abort.ts'
+import { cancelled, cancelledWrite, notStarted, onAbort } from '../abort.ts'
 import { AddressBook, type Introduction } from '../connections/address-book.ts'
 import { backOffMs, operationBackoff } from '../back-off.ts'
+import type { CallQueue } from './call-queue.ts'
+import { type CallQueues, callQueues } from './call-queues.ts'
 import { EpochGuard } from '../connections/epoch-guard.ts'
 import { type UnfinishedOperations, Node, type NodeOwner } from '../connections/node.ts'
 import { DefaultNode } from './default-node.ts'
@@ -45,6 +47,7 @@ const dialledFurtherMax = 2
 const hopsMax = 2
 
 export class Router implements NodeOwner, OperationOwner {
+  readonly queues: CallQueues
   readonly #settings: Settings
   readonly #deps: ClientDeps
   readonly #wheel: Wheel
@@ -61,9 +64,6 @@ export class Router implements NodeOwner, OperationOwner {
   readonly #firstEndpoint: FirstEndpoint
   readonly #pending: PendingRequests
   readonly #defaultNode = new DefaultNode(this.#nodes)
-  /** Invariant: the operations not settled, and their bytes. */
-  #liveCount = 0
-  #liveBytes = 0
   /** Leader hint received before any route was known. */
   #leaderGuess: string | undefined
   #refreshedMs = Number.NEGATIVE_INFINITY
@@ -80,6 +80,7 @@ export class Router implements NodeOwner, OperationOwner {
     this.#settings = settings
     this.#deps = deps
     this.#wheel = new Wheel({ tickMs: wheelTickMs }, deps)
+    this.queues = callQueues(settings.inFlightMax, { wheel: this.#wheel, nowMs: () => this.nowMs })
     this.#epochs = new EpochGuard(settings.endpoints.length, this.#wheel)
     this.#book = new AddressBook(settings.endpoints)
     this.#spreader = new ReadSpreader({
@@ -122,7 +123,7 @@ export class Router implements NodeOwner, OperationOwner {
   }
 
   /**
-   * Starts an operation. Exactly one of `resolve` and `reject` is called.
+   * Starts an operation when there is room. Exactly one of `resolve` and `reject` is called.
    * @param resumes see `OperationOptions`
    * @returns undefined if it was rejected at once
    */
@@ -134,31 +135,26 @@ export class Router implements NodeOwner, OperationOwner {
     signal?: AbortSignal,
     resumes?: Operation,
   ): Operation | undefined {
-    const refusal = signal?.aborted ? cancelled(signal) : this.#refusal()
-    if (refusal) {
-      reject(refusal)
+    if (signal?.aborted || this.#isClosed) {
+      reject(signal?.aborted ? notStarted(signal) : closedError())
       return undefined
     }
     const nowMs = this.nowMs
-    if (nowMs - this.#refreshedMs >= refreshEveryMs) this.refresh()
     const sequence = request.isWrite ? ++this.#sequence : 0
     const operation = new Operation({ request, sequence, timeoutMs, nowMs, resumes }, this, resolve, reject)
     if (signal)
       this.#unsubscribe.set(
         operation,
-        onAbort(signal, () => operation.fail(request.isWrite ? cancelledWrite(signal.reason) : cancelled(signal))),
+        onAbort(signal, () => operation.fail(abortError(operation, signal))),
       )
-    this.#liveCount++
-    this.#liveBytes += operation.bytes
-    this.#send(operation, nowMs)
+    const queue = this.#queueOf(operation)
+    if (queue.tryEnter(operation.bytes)) this.start(operation, nowMs)
+    else operation.whenSettled(queue.wait(operation))
     return operation
   }
 
-  #refusal(): KvError | null {
-    if (this.#isClosed) return closedError()
-    if (this.#liveCount < this.#settings.inFlightMax && this.#liveBytes < limits.pendingBytesMax) return null
-    const message = `this client already has ${this.#liveCount} operations (${formatSize(this.#liveBytes)}) in flight`
-    return new KvError('TryLater', message, { hint: 'wait for some to complete before sending more' })
+  #queueOf({ isRenewal }: Operation): CallQueue {
+    return isRenewal ? this.queues.renewals : this.queues.operations
   }
 
   /** Resolves to a connected node, preferably the leader for `key`. */
@@ -285,6 +281,7 @@ export class Router implements NodeOwner, OperationOwner {
   close(): void {
     if (this.#isClosed) return
     this.#isClosed = true
+    for (const queue of Object.values(this.queues)) queue.fail(closedError())
     for (const node of this.#nodes.values()) {
       const { written, unwritten } = node.close()
       const error = unansweredError(node.address, closedError())
@@ -306,11 +303,15 @@ export class Router implements NodeOwner, OperationOwner {
   lost(node: Node, error: KvError, left: UnfinishedOperations & { readonly wasOpen: boolean }): void {
     this.#defaultNode.forget(node)
     if (left.wasOpen && !this.#someNodeIs('open')) this.#pending.disconnected()
+    this.interrupted(node, error, left)
+    this.refresh()
+    this.#pending.review()
+  }
+
+  interrupted(node: Node, error: KvError, left: UnfinishedOperations): void {
     const unknown = unansweredError(node.address, error)
     for (const operation of left.written) this.#failedAttempt(operation, unknown, false)
     for (const operation of left.unwritten) this.#send(operation)
-    this.refresh()
-    this.#pending.review()
   }
 
   answered(node: Node, operation: Operation, result: v1.PipelineResult.$Properties): void {
@@ -362,6 +363,13 @@ export class Router implements NodeOwner, OperationOwner {
 
   // OperationOwner callbacks.
 
+  start(operation: Operation, nowMs = this.nowMs): void {
+    if (nowMs - this.#refreshedMs >= refreshEveryMs) this.refresh()
+    operation.hasRoom = true
+    operation.sinceMs = nowMs
+    this.#send(operation, nowMs)
+  }
+
   expired(operation: Operation): void {
     const { nowMs } = this
     if (operation.deadlineMs <= nowMs) return operation.fail(this.#deadlineError(operation))
@@ -376,8 +384,7 @@ export class Router implements NodeOwner, OperationOwner {
       this.#unsubscribe.get(operation)?.()
       this.#unsubscribe.delete(operation)
     }
-    this.#liveCount--
-    this.#liveBytes -= operation.bytes
+    if (operation.hasRoom) this.#queueOf(operation).release(operation.bytes, operation.sinceMs)
     this.#wheel.cancel(operation)
     this.#pending.delete(operation)
   }
@@ -584,9 +591,9 @@ export class Router implements NodeOwner, OperationOwner {
   }
 
   #deadlineError(operation: Operation): KvError {
-    const { request, timeoutMs, lastError, attempts, state } = operation
+    const { timeoutMs, lastError, attempts, state } = operation
     const unanswered = `no response within ${timeoutMs} ms`
-    if (request.isWrite && (state === 'written' || operation.isTainted))
+    if (operation.mayBeApplied)
       return new KvError('OutcomeUnknown', unanswered, { hint: readBackHint, ...(lastError && { cause: lastError }) })
     if (state === 'written' || lastError?.applied === 'unknown')
       return new KvError('DeadlineExceeded', unanswered, { hint: 'increase the timeout, or check base-kv status' })
@@ -611,6 +618,11 @@ const introduction = (storeId?: string | null, address?: string | null): Introdu
   storeId: storeId ?? '',
   address: address ?? '',
 })
+
+function abortError(operation: Operation, signal: AbortSignal): KvError {
+  if (!operation.request.isWrite) return cancelled(signal)
+  return operation.mayBeApplied ? cancelledWrite(signal.reason) : notStarted(signal)
+}
 
 function closedError(): KvError {
   return new KvError('Unreachable', 'the client was closed', { hint: 'open a new client' })

@@ -3,7 +3,6 @@ import { setMaxListeners } from 'node:events'
 import { contains, keyAfter, type Timers, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { abortable, onAbort } from '../abort.ts'
-import { reserveStream } from '../connections/long-streams.ts'
 import type { CallOptions } from '../options.ts'
 import type { Router } from '../routing/router.ts'
 import { idOf, type ReadSpan } from './tx-spans.ts'
@@ -105,7 +104,8 @@ export class TurnCalls {
     const { router, timers } = this.#deps
     const { holdMs, timeoutMs = this.#deps.timeoutMs } = this.#options
     const { signal } = this.#ended
-    onAbort(signal, reserveStream(router))
+    // The caller can do without a turn, and must not hold its other places while it waits for room.
+    onAbort(signal, await router.queues.longStreams.enter(0, signal))
     const node = await abortable(router.reach(place.key, false, timeoutMs), signal)
     const body = v1.AwaitLockRequest.encode({ ...place, ticket: this.ticket, holdMs }).finish()
     const stream = node.longStream('/basekv.v1.KV/AwaitTurn', body, signal)[Symbol.asyncIterator]()

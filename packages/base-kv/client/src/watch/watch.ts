@@ -3,7 +3,6 @@ import { isRetryableIfIdempotent, keyAfter, KvError, type Timers, toKvError } fr
 import { v1 } from '@base-kv/protocol'
 import { abortable, cancelled, delay, onAbort } from '../abort.ts'
 import { checkCallOptions, checkFields, checkFlag, checkObject, wrongType } from '../arguments/check-arguments.ts'
-import { reserveStream } from '../connections/long-streams.ts'
 import type { Node } from '../connections/node.ts'
 import type { Bytes, CallOptions } from '../options.ts'
 import { badRequest, checkedKey, ownBytes } from '../keys/request.ts'
@@ -138,7 +137,6 @@ async function* receive(
   deps: WatchDeps & { readonly status: StatusReporter; readonly outage: WatchOutage },
 ): AsyncGenerator<v1.WatchPage, never> {
   const { router, timers, status, outage } = deps
-  onAbort(stop, reserveStream(router))
   const key = request.span?.start ?? null
   const nodes = new StreamNodes(key, { router, timers })
   let refusal: KvError | undefined
@@ -174,6 +172,7 @@ async function* receive(
     }
   }
 
+  onAbort(stop, await router.queues.longStreams.enter(timeoutMs, stop))
   for (;;) {
     const call = new AbortController()
     const unsubscribe = onAbort(stop, () => call.abort())
