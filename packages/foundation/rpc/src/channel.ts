@@ -7,7 +7,6 @@ import { ClientConnection } from './client-connection.ts'
 import { StreamChannel } from './stream-channel.ts'
 import { askForToken, retryableWithNewToken } from './token-function.ts'
 import { RENEWAL_METADATA, RENEWAL_PATH, TokenRenewal } from './token-renewal.ts'
-import { UnaryQueue } from './unary-queue.ts'
 
 const BACKOFF_MIN_MS = 20
 const BACKOFF_MAX_MS = 500
@@ -23,7 +22,6 @@ class GrpcChannel extends StreamChannel {
   /** The current connection, and older ones that still have calls. */
   readonly #connections = new Set<ClientConnection>()
   readonly #renewal: TokenRenewal | undefined
-  readonly #unaryCalls: UnaryQueue
   #current: ClientConnection | undefined
   #isClosed = false
   /** After a failed connection attempt, calls fail at once with its error until `#redialAt`. */
@@ -35,7 +33,6 @@ class GrpcChannel extends StreamChannel {
     super()
     this.address = address
     this.#options = options
-    this.#unaryCalls = new UnaryQueue(address)
     const { currentToken } = options
     this.#renewal =
       currentToken &&
@@ -44,10 +41,6 @@ class GrpcChannel extends StreamChannel {
         hasOpenCalls: () => this.#current?.hasOpenCalls ?? false,
         present: (token) => this.#present(token),
       })
-  }
-
-  override unary(path: string, request: Uint8Array, options: CallOptions = {}): Promise<Buffer> {
-    return this.#unaryCalls.run(options, (left) => super.unary(path, request, left))
   }
 
   override bidi(path: string, events: BidiEvents, options: CallOptions = {}): ClientBidi {
