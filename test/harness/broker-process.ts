@@ -1,7 +1,7 @@
 /** `base-kv mqtt start` as a child of the test, with MQTT.js clients. */
 import { freePorts, until } from '@base-kv/test-kit'
 import mqtt, { type IClientOptions, type IConnackPacket, type IPublishPacket, type MqttClient } from 'mqtt'
-import type { TestCluster } from './cluster.ts'
+import type { Environment, TestCluster } from './cluster.ts'
 
 export const LISTENERS = ['tcp', 'tls', 'ws', 'wss'] as const
 const PROTOCOLS = { tcp: 'mqtt', tls: 'mqtts', ws: 'ws', wss: 'wss' } as const
@@ -13,19 +13,20 @@ export type RecordingClient = MqttClient & { readonly packets: IPublishPacket[];
 interface BrokerOptions {
   readonly listeners?: readonly Listener[]
   readonly flags?: readonly string[]
+  readonly env?: Environment
   /** The release to run. */
   readonly checkout?: string
 }
 
 /** Resolves when the broker is ready. Disposing of it kills it and closes its clients. */
 export async function startBroker(cluster: TestCluster, options: BrokerOptions = {}) {
-  const { listeners = ['tcp'], flags = [], ...release } = options
+  const { listeners = ['tcp'], flags = [], env, ...release } = options
   const [admin, ...ports] = await freePorts(1 + listeners.length)
   const port = (listener: Listener = 'tcp'): number => ports[listeners.indexOf(listener)]!
   const binds = listeners.flatMap((listener) => [`--${listener}`, `127.0.0.1:${port(listener)}`])
   const cli = cluster.spawn(['mqtt', 'start', '--admin', `127.0.0.1:${admin}`, ...binds, ...flags], {
     ...release,
-    env: { BASE_KV_MQTT_HEARTBEAT_MS: '1000' },
+    env: { BASE_KV_MQTT_HEARTBEAT_MS: '1000', ...env },
     withinMs: 600_000,
   })
   const clients: MqttClient[] = []

@@ -1,5 +1,5 @@
 /** Implements client-calls.ts. A call is validated and encoded in request.ts, routed by router.ts and batched by pipeline.ts. */
-import { assert, type Boundary, type KvError } from '@base-kv/base'
+import { assert, type Boundary, type KvError, ownBytes } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
 import {
   coerceCallOptions,
@@ -63,7 +63,6 @@ import {
   deleteRequest,
   getRequest,
   type IncrementOp,
-  ownBytes,
   putRequest,
   type Request,
   type ServiceCall,

@@ -7,7 +7,11 @@ import { Wheel } from '../src/routing/wheel.ts'
 function start(options: Omit<CallQueueOptions, 'noun'>) {
   const time = new VirtualTime()
   const wheel = new Wheel({ tickMs: 5 }, { clock: time, timers: time })
-  return { time, wheel, queue: new CallQueue({ noun: 'calls', ...options }, { wheel, nowMs: () => time.monotonicMs() }) }
+  return {
+    time,
+    wheel,
+    queue: new CallQueue({ noun: 'calls', ...options }, { wheel, nowMs: () => time.monotonicMs() }),
+  }
 }
 
 const overloaded = { code: 'TryLater', applied: 'no', message: expect.stringContaining('overloaded with calls') }

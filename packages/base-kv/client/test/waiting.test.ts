@@ -97,10 +97,14 @@ test('a renewal is repeated after its pipeline has ended, without disturbing the
   expect(retries).toEqual([false, false, false])
 })
 
-test.each(['count', 'describe'] as const)('thousands of calls of %s at once all succeed', async (name) => {
-  const { client } = await start()
-  expect(await Promise.all(times<unknown>(6_000, () => client[name]()))).toHaveLength(6_000)
-}, 120_000)
+test.each(['count', 'describe'] as const)(
+  'thousands of calls of %s at once all succeed',
+  async (name) => {
+    const { client } = await start()
+    expect(await Promise.all(times<unknown>(6_000, () => client[name]()))).toHaveLength(6_000)
+  },
+  120_000,
+)
 
 test('scans whose consumers are busy leave room for further scans', async () => {
   const { client } = await start()

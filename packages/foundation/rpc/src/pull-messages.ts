@@ -1,5 +1,6 @@
 import type { KvError } from '@base-kv/base'
 import type { BidiEvents, ClientBidi } from './channel-types.ts'
+import { unpooled } from './unpooled.ts'
 
 /** Adapts a call to an async iterable with backpressure. The call starts with the iteration. */
 export async function* pullMessages(begin: (events: BidiEvents) => ClientBidi): AsyncGenerator<Buffer, void, void> {
@@ -9,7 +10,7 @@ export async function* pullMessages(begin: (events: BidiEvents) => ClientBidi): 
   let wake = (): void => {}
   const call = begin({
     onMessage(message) {
-      arrived.push(message)
+      arrived.push(unpooled(message))
       call.pause()
       wake()
     },

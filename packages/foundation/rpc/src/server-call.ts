@@ -12,6 +12,7 @@ import { RequestReader, type RequestSink } from './request-reader.ts'
 import type { ServerBudget } from './server-budget.ts'
 import type { BidiStream, CallContext, Permit, Transport } from './service-table.ts'
 import { toGrpcStatus } from './status.ts'
+import { unpooled } from './unpooled.ts'
 
 const HIGH_WATER_BYTES = 64 * 1024
 const STORE_NAME_CHARS_MAX = 256
@@ -196,7 +197,8 @@ export class ServerCall implements CallContext, Required<BidiStream>, RequestSin
     }
   }
 
-  received(request: Buffer): void {
+  received(message: Buffer): void {
+    const request = this.#method.kind === 'unary' ? message : unpooled(message)
     if (this.#method.kind === 'bidi') this.#guard(() => this.onMessage(request))
     else if (this.#request === undefined) this.#request = request
     else this.abort(new KvError('BadRequest', `${this.path} takes one message`))

@@ -6,6 +6,7 @@
  * A removed route leaves a tombstone with the removal's incarnation for a while, so that a delayed older addition cannot
  * restore it.
  */
+import { ownBytes } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { RangeWriter } from '@base-kv/range'
 import { byteText, entityKey, pathIn, pathOf, textOf, topicOf } from '@base-kv/topics'
@@ -63,11 +64,12 @@ export const membersOf = (value: Uint8Array | undefined): StoredRoute[] =>
 /** False for a tombstone. */
 export const isLive = ({ removedMs }: StoredRoute): boolean => !removedMs
 
+/** The match cache keeps them. */
 const liveRoutes = (stored: readonly StoredRoute[], of: Route): Route[] =>
   stored.filter(isLive).map(({ receiver, incarnation, qos, options }) => ({
     ...of,
     receiver: receiver ?? '',
     incarnation: incarnation ?? 0,
     ...(qos ? { qos } : {}),
-    ...(options?.length ? { options } : {}),
+    ...(options?.length ? { options: ownBytes(options) } : {}),
   }))

@@ -1,4 +1,5 @@
 /** Key intervals. Keys are strings with one character per byte, so that `<` compares them and maps can index them. */
+import { ownBytes } from '@base-kv/base'
 import type { v1 } from '@base-kv/protocol'
 import { keyBytes, keyText } from '@base-kv/storage'
 
@@ -94,9 +95,12 @@ export const toSpan = (wire: v1.KeySpan.$Properties | null | undefined): Span =>
   end: wire?.end ? keyText(wire.end) : END,
 })
 
+/** For a key that a watch or long poll keeps. */
+export const ownKeyBytes = (key: string): Uint8Array => ownBytes(keyBytes(key))
+
 export const toBoundary = ({ start, end }: Span) => ({
-  start: start === '' ? null : keyBytes(start),
-  end: end === END ? null : keyBytes(end),
+  start: start === '' ? null : ownKeyBytes(start),
+  end: end === END ? null : ownKeyBytes(end),
 })
 
 export const toMark = (wire: v1.SpanCounter.$Properties | null | undefined): Mark => ({

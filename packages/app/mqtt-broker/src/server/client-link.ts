@@ -1,5 +1,6 @@
 /** One client's connection as the engine sees it: its packets in and out, its keep-alive and its end. */
 import type { Duplex } from 'node:stream'
+import { withOwnBuffers } from '@base-kv/cluster-emitter'
 import {
   type Done,
   type Link,
@@ -107,7 +108,8 @@ export class ClientLink implements Link, ServerClient {
 
   /** Takes the client's version and limits from CONNECT. */
   configure(packet: mqtt.IConnectPacket): void {
-    const { protocolVersion = 0, username, clean = false, will } = packet
+    // The parser keeps the whole packet as its settings, down to the properties of the will.
+    const { protocolVersion = 0, username, clean = false, will } = withOwnBuffers(packet, 3)
     const properties = propertiesOf(packet)
     this.version = protocolVersion
     this.user = username || undefined

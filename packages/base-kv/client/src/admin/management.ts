@@ -2,7 +2,7 @@
  * Range management calls, sent to the range leader. `TryLater` is retried until the deadline. A lost response is not,
  * because the change may have been made; use `describe` to check.
  */
-import { errorCodes, KvError, type KvErrorCode, shortRangeId, toKvError } from '@base-kv/base'
+import { errorCodes, KvError, type KvErrorCode, ownBytes, shortRangeId, toKvError } from '@base-kv/base'
 import { findStore, type Route, storeLabel, storeNames } from '@base-kv/landscape'
 import { v1 } from '@base-kv/protocol'
 import { checkRangeId } from '../arguments/check-arguments.ts'
@@ -12,7 +12,6 @@ import { type ClusterDescription, describeCluster, type RangeSelection } from '.
 import { ProgressDeadline, type ProgressDeadlineOptions } from './progress-deadline.ts'
 import { StalledMembers } from './stalled-members.ts'
 import type { Bytes } from '../options.ts'
-import { ownBytes } from '../keys/request.ts'
 import { routeAt } from '../routing/route-at.ts'
 import type { Router } from '../routing/router.ts'
 

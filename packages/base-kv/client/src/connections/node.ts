@@ -10,7 +10,7 @@
  * The channel detects an unresponsive connection (a paused process, a partition) by pinging while calls are in flight,
  * and ends the stream as for any other failure.
  */
-import { KvError, type Log, toKvError } from '@base-kv/base'
+import { KvError, type Log, ownBytes, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { type RpcChannel, tokenOptions } from '@base-kv/rpc'
 import { type EpochGuard, ForeignClusterError } from './epoch-guard.ts'
@@ -163,8 +163,10 @@ export class Node {
   /**
    * Like `serverStream`, for a call that stays open indefinitely. Such calls never delay the others. The caller has
    * room in `CallQueues.longStreams`, and aborts `signal` when it is done with the call, however that ended.
+   * @param encode called at once. It is a function so that the waiting caller keeps no buffer of Node.js's pool.
    */
-  longStream(path: string, request: Uint8Array, signal: AbortSignal): AsyncIterable<Buffer> {
+  longStream(path: string, encode: () => Uint8Array, signal: AbortSignal): AsyncIterable<Buffer> {
+    const request = ownBytes(encode())
     const shared = this.#openedChannel()
     this.#streamChannels ??= new StreamChannels(shared, () => this.#newChannel())
     return this.#streamChannels.take(signal).serverStream(path, request, { metadata: this.#metadata, signal })
@@ -273,7 +275,9 @@ export class Node {
       if (error) return onEnd(error, { written, unwritten })
       // A stopping node ends the stream with OK. The protocol guarantees that it has answered every operation that it
       // accepted and reads no more, so the unanswered ones were not applied.
-      const stopping = new KvError('TryLater', `${this.address} is not accepting operations`, { hint: 'it is stopping' })
+      const stopping = new KvError('TryLater', `${this.address} is not accepting operations`, {
+        hint: 'it is stopping',
+      })
       onEnd(stopping, { written: [], unwritten: [...written, ...unwritten] })
     }
     const stream = this.#openedChannel().bidi(

@@ -1,7 +1,6 @@
-import { KvError } from '@base-kv/base'
+import { KvError, ownBytes } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { Bytes } from '../options.ts'
-import { ownBytes } from './request.ts'
 
 /** A key at one revision. Every `Entry`, `Lease` and `Lock` is one. */
 export interface KeyAt {

@@ -2,7 +2,7 @@
  * Validates and encodes requests at call time. Encoding copies the input, so callers may reuse their buffers while a
  * retry is pending.
  */
-import { KvError, limits } from '@base-kv/base'
+import { KvError, limits, ownBytes } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { BATCH_DELETE_FIELDS, BATCH_OP_FIELDS, BATCH_PUT_FIELDS, CHANGE_FIELDS } from '../arguments/call-options.ts'
 import { checkObject, wrongType } from '../arguments/check-arguments.ts'
@@ -223,9 +223,6 @@ export function checkedValue(value: Bytes, { valueBytesMax }: ValueLimit): Uint8
 export function badRequest(message: string, hint: string): KvError {
   return new KvError('BadRequest', message, { hint })
 }
-
-/** Copies decoded bytes, so that a retained value does not keep its whole frame in memory. */
-export const ownBytes = (view: Uint8Array): Uint8Array => new Uint8Array(view)
 
 export function decodeGet(reply: Uint8Array): Uint8Array | undefined {
   const { value } = v1.GetReply.decode(reply)

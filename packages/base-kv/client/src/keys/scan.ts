@@ -7,6 +7,7 @@ import {
   keyAfter,
   KvError,
   lastKeyBefore,
+  ownBytes,
   prefixEnd,
   toKvError,
   wholeKeySpace,
@@ -18,7 +19,7 @@ import { type KeyMetadata, metadataOf } from './entry.ts'
 import { checkObject, toBytes } from '../arguments/check-arguments.ts'
 import { coerceBound, coerceFlag, type FieldRules, reportUnknownFields } from '../arguments/coerce-arguments.ts'
 import type { Bytes, ReadOptions } from '../options.ts'
-import { ownBytes, type Request, toWireConsistency } from './request.ts'
+import { type Request, toWireConsistency } from './request.ts'
 import type { Router } from '../routing/router.ts'
 import { warnOnce } from '../arguments/warn-once.ts'
 import { CallAlarm } from '../routing/wheel.ts'

@@ -1,10 +1,10 @@
 /** Snapshots: gets and scans of one instant, across ranges. */
-import { type Boundary, covers, keyAfter, KvError, limits, type Timers } from '@base-kv/base'
+import { type Boundary, covers, keyAfter, KvError, limits, ownBytes, type Timers } from '@base-kv/base'
 import { onAbort } from '../abort.ts'
 import { checkCallOptions, checkFields, checkObject } from '../arguments/check-arguments.ts'
 import { type Entry, revisionOf } from './entry.ts'
 import type { Bytes, CallOptions, ReadOptions } from '../options.ts'
-import { badRequest, checkedKey, ownBytes } from './request.ts'
+import { badRequest, checkedKey } from './request.ts'
 import { checkScan, intervalOf, isEmptySpan, type KeySpan, type KeyValue, type Scan, type ScanRange } from './scan.ts'
 import { SnapshotCalls, type SnapshotCallsDeps } from './snapshot-calls.ts'
 import { jsonOf, textOf } from '../values.ts'

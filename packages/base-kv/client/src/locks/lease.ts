@@ -1,5 +1,5 @@
 /** Leases and locks. Both are a key with a TTL that its creator renews; a lock is one that others wait for. */
-import { isRetryableIfIdempotent, KvError, type Random, toKvError } from '@base-kv/base'
+import { isRetryableIfIdempotent, KvError, ownBytes, type Random, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { abortable, cancelled, notStarted, onAbort } from '../abort.ts'
 import { coerceCallOptions, RENEW_OPTIONS } from '../arguments/call-options.ts'
@@ -8,7 +8,7 @@ import { Claim, type ClaimDeps, deleteIfUnchanged } from './claim.ts'
 import type { KeyAt } from '../keys/entry.ts'
 import { pendingRemoval, removeLater } from './key-removals.ts'
 import type { Bytes, CallOptions } from '../options.ts'
-import { badRequest, checkedKey, ownBytes, type Request } from '../keys/request.ts'
+import { badRequest, checkedKey, type Request } from '../keys/request.ts'
 import { checkedTtl, encodeRenew, type RenewOptions, type TxnCheck } from '../transactions/txn.ts'
 import { Validity } from './validity.ts'
 

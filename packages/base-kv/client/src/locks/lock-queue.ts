@@ -1,11 +1,11 @@
 /** Waiting for a lock in the queue that its range's leader keeps. */
-import { isRetryableIfIdempotent, KvError, toKvError } from '@base-kv/base'
+import { isRetryableIfIdempotent, KvError, ownBytes, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { abortable, cancelled, notStarted, onAbort } from '../abort.ts'
 import { checkCallOptions } from '../arguments/check-arguments.ts'
 import { claim, type LeaseDeps, type Lock, type LockOptions } from './lease.ts'
 import type { Bytes } from '../options.ts'
-import { badRequest, checkedKey, ownBytes } from '../keys/request.ts'
+import { badRequest, checkedKey } from '../keys/request.ts'
 import { StreamNodes } from '../connections/stream-nodes.ts'
 
 export interface WaitOptions extends LockOptions {
@@ -139,8 +139,8 @@ class Waiter {
     const node = this.#nodes.choose(preferred, move)
     // Until it answers. A node that has answered ends the call to make the waiter rejoin, which is no fault.
     this.#nodes.failed(node)
-    const body = v1.AwaitLockRequest.encode({ key: this.#key, ticket: this.#ticket }).finish()
-    const stream = node.longStream('/basekv.v1.KV/AwaitLock', body, call.signal)[Symbol.asyncIterator]()
+    const encode = (): Uint8Array => v1.AwaitLockRequest.encode({ key: this.#key, ticket: this.#ticket }).finish()
+    const stream = node.longStream('/basekv.v1.KV/AwaitLock', encode, call.signal)[Symbol.asyncIterator]()
     for (;;) {
       const next = await abortable(stream.next(), move.signal)
         .finally(timers.after(LATE_MS, () => this.#nodes.leaveForLeader(node, move)))

@@ -1,6 +1,6 @@
+import { ownBytes } from '@base-kv/base'
 import type { RangeReport } from '@base-kv/landscape'
 import type { v1 } from '@base-kv/protocol'
-import { ownBytes } from '../keys/request.ts'
 
 /** The routing reports in a store's descriptor, without removed replicas. */
 export function reportsOf(store: v1.StoreDescriptor.$Properties): RangeReport[] {

@@ -107,8 +107,8 @@ export class TurnCalls {
     // The caller can do without a turn, and must not hold its other places while it waits for room.
     onAbort(signal, await router.queues.longStreams.enter(0, signal))
     const node = await abortable(router.reach(place.key, false, timeoutMs), signal)
-    const body = v1.AwaitLockRequest.encode({ ...place, ticket: this.ticket, holdMs }).finish()
-    const stream = node.longStream('/basekv.v1.KV/AwaitTurn', body, signal)[Symbol.asyncIterator]()
+    const encode = (): Uint8Array => v1.AwaitLockRequest.encode({ ...place, ticket: this.ticket, holdMs }).finish()
+    const stream = node.longStream('/basekv.v1.KV/AwaitTurn', encode, signal)[Symbol.asyncIterator]()
     return async () => {
       const next = await stream.next().finally(timers.after(SILENCE_TIMEOUT_MS, () => this.end()))
       return next.done ? { isNext: true } : v1.AwaitLockReply.decode(next.value)

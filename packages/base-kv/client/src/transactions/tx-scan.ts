@@ -1,7 +1,6 @@
 /** A scan inside `transact`. It overlays the attempt's writes on the stored keys, and records the part that was read. */
-import { type Boundary, compareKeys, contains, keyAfter } from '@base-kv/base'
+import { type Boundary, compareKeys, contains, keyAfter, ownBytes } from '@base-kv/base'
 import { revisionOf } from '../keys/entry.ts'
-import { ownBytes } from '../keys/request.ts'
 import { isEmptySpan, type KeyValue, type Scan, type ScanRange, SHORT_SCAN_KEYS } from '../keys/scan.ts'
 import type { Seen, SeenKey } from './tx-span-checks.ts'
 import { toKeySpan, toReadSpan } from './tx-spans.ts'

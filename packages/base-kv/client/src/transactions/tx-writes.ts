@@ -1,7 +1,7 @@
 /** The writes that an attempt of `transact` has buffered: one per key. */
-import { type Boundary, compareKeys, contains, counterSum, KvError, parseCounter } from '@base-kv/base'
+import { type Boundary, compareKeys, contains, counterSum, KvError, ownBytes, parseCounter } from '@base-kv/base'
 import type { Lifetime } from '../options.ts'
-import { type IncrementOp, ownBytes } from '../keys/request.ts'
+import { type IncrementOp } from '../keys/request.ts'
 import { idOf } from './tx-spans.ts'
 import type { TxnWrite } from './txn.ts'
 

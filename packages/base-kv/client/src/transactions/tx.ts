@@ -1,10 +1,10 @@
 /** One attempt of `transact`: it buffers writes, and records reads so that the commit can check them. */
-import { type KvError, limits } from '@base-kv/base'
+import { type KvError, limits, ownBytes } from '@base-kv/base'
 import { checkFields, checkObject } from '../arguments/check-arguments.ts'
 import type { Entry } from '../keys/entry.ts'
 import type { IncrementOptions } from '../keys/increment.ts'
 import type { Bytes, Lifetime } from '../options.ts'
-import { badRequest, checkedKey, checkedValue, type IncrementOp, ownBytes, type ValueLimit } from '../keys/request.ts'
+import { badRequest, checkedKey, checkedValue, type IncrementOp, type ValueLimit } from '../keys/request.ts'
 import { checkScan, isEmptySpan, type KeySpan, type KeyValue, type ScanRange } from '../keys/scan.ts'
 import { TxScan } from './tx-scan.ts'
 import type { TxSource } from './tx-source.ts'

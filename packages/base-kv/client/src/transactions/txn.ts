@@ -1,5 +1,5 @@
 /** Validates and encodes transactions and renewals. A misspelled field is an error: it could drop a condition. */
-import { compareKeys, KvError, limits } from '@base-kv/base'
+import { compareKeys, KvError, limits, ownBytes } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { checkFields, checkObject, wrongType } from '../arguments/check-arguments.ts'
 import { type Entry, entryOf, type KeyAt } from '../keys/entry.ts'
@@ -9,7 +9,6 @@ import {
   checkedKey,
   checkedValue,
   type IncrementOp,
-  ownBytes,
   type Request,
   type ValueLimit,
   write,

@@ -1,11 +1,11 @@
 /** A watch: one server stream at a time, resumed from the last cursor whenever it breaks. */
-import { isRetryableIfIdempotent, keyAfter, KvError, type Timers, toKvError } from '@base-kv/base'
+import { isRetryableIfIdempotent, keyAfter, KvError, ownBytes, type Timers, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { abortable, cancelled, delay, onAbort } from '../abort.ts'
 import { checkCallOptions, checkFields, checkFlag, checkObject, wrongType } from '../arguments/check-arguments.ts'
 import type { Node } from '../connections/node.ts'
 import type { Bytes, CallOptions } from '../options.ts'
-import { badRequest, checkedKey, ownBytes } from '../keys/request.ts'
+import { badRequest, checkedKey } from '../keys/request.ts'
 import type { Router } from '../routing/router.ts'
 import { intervalOf, type KeySpan } from '../keys/scan.ts'
 import { StreamNodes } from '../connections/stream-nodes.ts'
@@ -145,8 +145,8 @@ async function* receive(
   const leftMs = () => Math.max(0, Math.min(SILENCE_TIMEOUT_MS, sinceMs + timeoutMs - router.nowMs))
 
   async function* pagesFrom(node: Node, call: AbortController): AsyncGenerator<v1.WatchPage, never> {
-    const body = v1.WatchRequest.encode(request).finish()
-    const stream = node.longStream('/basekv.v1.KV/Watch', body, call.signal)[Symbol.asyncIterator]()
+    const encode = (): Uint8Array => v1.WatchRequest.encode(request).finish()
+    const stream = node.longStream('/basekv.v1.KV/Watch', encode, call.signal)[Symbol.asyncIterator]()
     const receiveNext = () => stream.next().finally(timers.after(leftMs(), () => call.abort()))
     let awaitsBoundary = Boolean(request.boundaries)
     try {
@@ -231,7 +231,7 @@ function watchRequest(span: WatchSpan, options: WatchOptions): v1.WatchRequest.$
   const keys = 'key' in span ? { start: span.key, end: keyAfter(checkedKey(span.key)) } : span
   return {
     span: intervalOf(keys),
-    cursor: Buffer.from(cursor ?? '', 'base64url'),
+    cursor: ownBytes(Buffer.from(cursor ?? '', 'base64url')),
     initial,
     keepMs: keepMs ?? 0,
     ...(boundaries && { boundaries }),
@@ -239,8 +239,8 @@ function watchRequest(span: WatchSpan, options: WatchOptions): v1.WatchRequest.$
 }
 
 function toPage(page: v1.WatchPage): WatchPage {
-  const pageCursor = Buffer.from(page.cursor)
-  const cursor = pageCursor.toString('base64url')
+  const pageCursor = ownBytes(page.cursor)
+  const cursor = Buffer.from(pageCursor).toString('base64url')
   const lastIndex = page.events.length - 1
   const events = page.events.map(({ key: view, value, revision, expired, position = 0 }, index): WatchEvent => {
     const key = ownBytes(view ?? new Uint8Array())

@@ -2,6 +2,7 @@
  * Joins and leaves shared subscriptions. Each member is a route of its group, and subscribes to a private topic
  * (shared-topic.ts in state-client) on which it gets its copies.
  */
+import { ownBytes } from '@base-kv/base'
 import {
   allPages,
   type BrokerState,
@@ -91,7 +92,11 @@ export class GroupMembers {
     // Nothing would remove it.
     if (client.clean && client.closed) return null
     const options = [client.clean ? this.#broker : '', ...(packetBytesMax < MESSAGE_BYTES_MAX ? [packetBytesMax] : [])]
-    const route = { ...memberRoute(member, state.routes.incarnations), qos, options: Buffer.from(options.join('\0')) }
+    const route = {
+      ...memberRoute(member, state.routes.incarnations),
+      qos,
+      options: ownBytes(Buffer.from(options.join('\0'))),
+    }
     if (client.clean) {
       const routes = this.#cleanRoutes.get(client) ?? new Map<string, Route>()
       this.#cleanRoutes.set(client, routes.set(privateFilter(member), route))

@@ -1,6 +1,6 @@
 /** The calls AwaitLock and AwaitTurn. Each polls the leader's queue on behalf of one waiter, and leaves it when the call ends. */
 import { randomUUID } from 'node:crypto'
-import { KvError, limits, sleep, type Timers, toKvError } from '@base-kv/base'
+import { KvError, limits, ownBytes, sleep, type Timers, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { ServerStreamHandler } from '@base-kv/rpc'
 import type { Gateway } from '@base-kv/server'
@@ -35,7 +35,16 @@ export function awaitLockHandler(gateway: Gateway, timers: Timers, kind: number)
     }
     const waiter = randomUUID()
     const send = (leave: boolean): Promise<Uint8Array> =>
-      caller.read(key, kind, v1.LockPoll.encode({ key, ticket, waiter, leave, holdMs, span, onlyWrites }).finish())
+      caller
+        .read(
+          key,
+          kind,
+          ownBytes(v1.LockPoll.encode({ key, ticket, waiter, leave, holdMs, span, onlyWrites }).finish()),
+        )
+        .then(ownBytes)
+    // A function of its own, because the suspended loop would keep the encoded reply during the next poll.
+    const write = (reply: v1.AwaitLockReply.$Properties): boolean =>
+      stream.write(v1.AwaitLockReply.encode(reply).finish())
     const state = { isEnded: false }
     const end = (error?: KvError): void => {
       if (state.isEnded) return
@@ -62,7 +71,7 @@ export function awaitLockHandler(gateway: Gateway, timers: Timers, kind: number)
       const { isNext, rest = null } = answer
       ticket = answer.ticket
       if (answer.mustRejoin) return end(new KvError('TryLater', 'call again with the ticket to stay in the queue'))
-      if (!stream.write(v1.AwaitLockReply.encode({ ticket, isNext, rest }).finish())) await stream.drained()
+      if (!write({ ticket, isNext, rest })) await stream.drained()
       if (isNext) return
     }
   }

@@ -1,11 +1,20 @@
 /** The requests that a node sends to ranges on behalf of its watches. */
-import { type Clock, isRetryableIfIdempotent, KvError, limits, sleep, type Timers, toKvError } from '@base-kv/base'
+import {
+  type Clock,
+  isRetryableIfIdempotent,
+  KvError,
+  limits,
+  ownBytes,
+  sleep,
+  type Timers,
+  toKvError,
+} from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { Gateway } from '@base-kv/server'
-import { keyBytes } from '@base-kv/storage'
+import { type Key, keyBytes } from '@base-kv/storage'
 import { Caller } from '../caller.ts'
 import { KV_STORE, KvCommand, KvQuery } from '../kv-commands.ts'
-import { firstIndex, type Mark, markToWire, type Span, toKey, toMark, toSpan } from '../spans.ts'
+import { firstIndex, type Mark, markToWire, ownKeyBytes, type Span, toKey, toMark, toSpan } from '../spans.ts'
 
 /** Long polls share the links between nodes with other requests. Beyond this number, watchers poll periodically. */
 const LONG_POLLS_MAX = limits.pipelineInFlightMax / 2
@@ -95,7 +104,7 @@ export class RangeCalls {
       const short = v1.WatchPoll.encode({ ...request, wait: false }).finish()
       return sleep(this.#timers, SHORT_POLL_INTERVAL_MS).then(() => this.#query(key, short))
     }
-    const started = this.#read(key, body).finally(() => this.#longPolls.delete(name))
+    const started = this.#read(ownKeyBytes(key), ownBytes(body)).finally(() => this.#longPolls.delete(name))
     this.#longPolls.set(name, started)
     return started
   }
@@ -139,7 +148,7 @@ export class RangeCalls {
     }
   }
 
-  async #read(key: string, body: Uint8Array): Promise<v1.WatchPolled> {
+  async #read(key: Key, body: Uint8Array): Promise<v1.WatchPolled> {
     return v1.WatchPolled.decode(await this.#caller.read(key, KvQuery.poll, body))
   }
 }
