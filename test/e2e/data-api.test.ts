@@ -351,6 +351,16 @@ describe('CLI', () => {
     for (const key of ['visits', 'claim']) expect((await client.getEntry(key))?.ttlMs).toBeGreaterThan(0)
   })
 
+  test('put and cas keep a TTL', async () => {
+    await client.put('kept', '1', { ttlMs: 3_600_000 })
+    await cluster.ok(['put', 'kept', '2', '--keep-ttl'], inProcess)
+    await cluster.ok(['cas', 'kept', '--expect', '2', '--value', '3', '--keep-ttl'], inProcess)
+    await cluster.ok(['txn', '{"writes":[{"put":{"key":"kept","value":"4","keepTtl":true}}]}'], inProcess)
+    expect((await client.getEntry('kept'))?.ttlMs).toBeGreaterThan(0)
+    expect((await cluster.run(['put', 'kept', '5', '--keep-ttl', '--ttl', '1h'], inProcess)).code).toBe(2)
+    expect(await client.getText('kept')).toBe('4')
+  })
+
   test('lock waits, forwards the token and the exit code, and releases', async () => {
     const held = await client.lock('lock', { ttlMs: 60_000 })
     const waiting = cluster.run([

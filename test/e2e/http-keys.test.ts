@@ -97,6 +97,14 @@ test('TTLs, leases, renewals, increments and transactions', async () => {
   expect((await call('POST', '/txn', txn)).json).toMatchObject({ succeeded: false, entries: [{}, { value: 'hex:ff' }] })
 })
 
+test('a put keeps a TTL, also in a transaction', async () => {
+  await call('PUT', '/kv/kept?ttl=1h', '1')
+  expect((await call('PUT', '/kv/kept?keep_ttl', '2')).status).toBe(200)
+  const { json } = await call('POST', '/txn', { writes: [{ put: { key: 'kept', value: '3', keepTtl: true } }] })
+  expect(await cluster.kv.getEntry('kept')).toMatchObject({ revision: json.revision, ttlMs: expect.any(Number) })
+  expect((await call('PUT', '/kv/kept?keep_ttl&ttl=1h', '4')).status).toBe(400)
+})
+
 test('a transaction checks a span and increments, and a renewal changes the TTL', async () => {
   await call('PUT', '/kv/span/a?ttl=1h', 'v')
   const { entries: keys } = (await call('POST', '/txn', { gets: ['span/a'] })).json

@@ -20,9 +20,10 @@ export function allowsTxn(user: User, store: string, txn: v1.TxnRequest.$Propert
     ) &&
     (txn.gets ?? []).every(mayRead) &&
     [...(txn.writes ?? []), ...(txn.otherwise ?? [])].every(
-      ({ key, lease, increment }) =>
-        ((increment && !key?.length) || mayWrite(key)) &&
+      ({ key, lease, increment, putKeepTtl }) =>
+        (((increment || putKeepTtl) && !key?.length) || mayWrite(key)) &&
         (!increment || mayWrite(increment.key)) &&
+        (!putKeepTtl || mayWrite(putKeepTtl.key)) &&
         (!lease || mayRead(lease.key)),
     )
   )

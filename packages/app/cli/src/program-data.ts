@@ -7,6 +7,7 @@ const BYTES = 'UTF-8 text, or binary data with a hex: or base64: prefix'
 const CONSISTENCY = 'linearizable (default), lease (relies on clock rates) or stale (local replica)'
 const PREFIX_WARNING =
   'A prefix matches bytes, not path segments: --prefix test also deletes test2/. End it with the separator, as in test/.'
+const KEEP_TTL = "keep the key's TTL or lease, without restarting it"
 const METADATA = 'also show the revision, TTL and lease'
 
 export function addDataCommands(root: Command, slot: ExitSlot): void {
@@ -21,11 +22,13 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
       '--lease <key>',
       'tie the key to another key that has a TTL; it is deleted when that key expires or changes',
     )
+    .option('--keep-ttl', KEEP_TTL)
     .action(async (key: string, value: string | undefined, flags) => (await actions()).put(key, value, flags))
   withExamples(
     put,
     'put greeting hello',
     'put session/42 alice --ttl 30s',
+    'put session/42 bob --keep-ttl',
     'put hex:00ff base64:aGVsbG8=',
     'put APP_KEY base64:c2VjcmV0 --literal',
     'put picture --file cat.png',
@@ -83,6 +86,7 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
       '--lease <key>',
       'tie the key to another key that has a TTL; it is deleted when that key expires or changes',
     )
+    .option('--keep-ttl', KEEP_TTL)
     .action(async (key: string, flags) => {
       slot.exitCode = await (await actions()).cas(key, flags)
     })

@@ -34,7 +34,7 @@ import type { Watch, WatchOptions, WatchSpan } from './watch/watch.ts'
  * This is what `openClient` returns. Later releases add calls to it, so a wrapper or mock should implement a `Pick` of it.
  */
 export interface SnapshotClient {
-  /** Replaces the key's value, and its TTL or lease. */
+  /** Replaces the key's value, and without `keepTtl` also its TTL or lease. */
   put(key: Bytes, value: Bytes, options?: PutOptions): Promise<void>
   /** Like `get`, with the key's revision, TTL and lease. */
   getEntry(key: Bytes, options?: ReadOptions): Promise<Entry | undefined>
@@ -66,7 +66,7 @@ export interface SnapshotClient {
    * @throws KvError BadRequest if the value is not an integer or would overflow
    */
   increment(key: Bytes, delta?: number, options?: IncrementOptions): Promise<number>
-  /** Applies the operations atomically, across ranges. A TTL or lease in `options` is for the puts that have none. */
+  /** Applies the operations atomically, across ranges. A TTL, lease or `keepTtl` in `options` is for the puts that have none. */
   batch(ops: readonly (BatchOp | IncrementOp)[], options?: PutOptions): Promise<void>
   /** A conditional transaction: atomic and strictly serializable, across ranges. `options` are as for `batch`. */
   txn(transaction: AnyTransaction, options?: PutOptions): Promise<TxnResult>

@@ -63,6 +63,8 @@ export interface Lifetime {
   readonly ttlMs?: number | undefined
   /** Deletes the key after this lease ends. */
   readonly lease?: { readonly key: Bytes; readonly revision: number } | undefined
+  /** Keeps the key's TTL or lease, without restarting it. An absent key gets neither. Needs feature level 6. */
+  readonly keepTtl?: boolean | undefined
 }
 
 export interface ReadOptions extends CallOptions {

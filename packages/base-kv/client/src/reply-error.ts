@@ -1,4 +1,4 @@
-import { KvError, type KvErrorCode, receivedReason } from '@base-kv/base'
+import { KvError, type KvErrorCode, needsFeatureLevel, receivedReason } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 
 const codes: Readonly<Record<number, KvErrorCode>> = {
@@ -19,6 +19,8 @@ const codes: Readonly<Record<number, KvErrorCode>> = {
 export function errorOf({ code, message, hint, reason }: v1.PipelineResult.$Properties): KvError {
   // Only the node checks these limits, and its hint for them is the generic one.
   if (reason === 'transactionTooLarge') hint = 'split the transaction'
+  // The library sends no empty key, but a node of release 0.8.0 takes a put that keeps a TTL for a write without a key.
+  if (message === 'the key is empty') return needsFeatureLevel('keeping a TTL', 6)
   return new KvError(codes[code ?? 0] ?? 'OutcomeUnknown', message || `the node returned code ${code}`, {
     ...(hint && { hint }),
     reason: receivedReason(reason),

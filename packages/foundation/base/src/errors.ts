@@ -150,3 +150,9 @@ export function toKvError(thrown: unknown): KvError {
 /** The error for a command or query that this release does not have. */
 export const unknownKind = (service: string, what: 'command' | 'query', kind: number): KvError =>
   new KvError('BadRequest', `${service} has no ${what} ${kind}`, { reason: 'unknownKind' })
+
+/** The refusal of a request that needs a higher feature level than the cluster has. */
+export const needsFeatureLevel = (feature: string, level: number): KvError =>
+  new KvError('Unimplemented', `${feature} needs feature level ${level}`, {
+    hint: 'upgrade every node, and then run `base-kv cluster upgrade`',
+  })

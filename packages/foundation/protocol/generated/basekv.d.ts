@@ -4790,6 +4790,9 @@ export namespace basekv {
             /** TxnWrite increment. */
             increment?: (basekv.v1.IncrementRequest.$Properties|null);
 
+            /** TxnWrite putKeepTtl. */
+            putKeepTtl?: (basekv.v1.PutRequest.$Properties|null);
+
             /** TxnWrite lifetime. */
             lifetime?: ("ttlMs"|"lease");
 
@@ -4832,6 +4835,9 @@ export namespace basekv {
                 /** TxnWrite increment */
                 increment?: (basekv.v1.IncrementRequest.$Properties|null);
 
+                /** TxnWrite putKeepTtl */
+                putKeepTtl?: (basekv.v1.PutRequest.$Properties|null);
+
                 /** TxnWrite lifetime */
                 lifetime?: ("ttlMs"|"lease");
 
@@ -4846,6 +4852,7 @@ export namespace basekv {
               ttlMs?: number|null;
               lease?: basekv.v1.KeyAt.$Shape|null;
               increment?: basekv.v1.IncrementRequest.$Shape|null;
+              putKeepTtl?: basekv.v1.PutRequest.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
               ({ lifetime?: undefined; ttlMs?: null; lease?: null }|{ lifetime?: "ttlMs"; ttlMs: number; lease?: null }|{ lifetime?: "lease"; ttlMs?: null; lease: basekv.v1.KeyAt.$Shape })

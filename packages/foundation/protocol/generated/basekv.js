@@ -7458,6 +7458,7 @@ export const basekv = $root.basekv = (() => {
             TxnWrite.prototype.ttlMs = null;
             TxnWrite.prototype.lease = null;
             TxnWrite.prototype.increment = null;
+            TxnWrite.prototype.putKeepTtl = null;
 
             let $oneOfFields;
 
@@ -7489,6 +7490,8 @@ export const basekv = $root.basekv = (() => {
                     $root.basekv.v1.KeyAt.encode(message.lease, writer.uint32(34).fork(), _depth + 1).ldelim();
                 if (message.increment != null && $Object.hasOwnProperty.call(message, "increment"))
                     $root.basekv.v1.IncrementRequest.encode(message.increment, writer.uint32(42).fork(), _depth + 1).ldelim();
+                if (message.putKeepTtl != null && $Object.hasOwnProperty.call(message, "putKeepTtl"))
+                    $root.basekv.v1.PutRequest.encode(message.putKeepTtl, writer.uint32(50).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7556,6 +7559,12 @@ export const basekv = $root.basekv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.increment = $root.basekv.v1.IncrementRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.increment);
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            message.putKeepTtl = $root.basekv.v1.PutRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.putKeepTtl);
                             continue;
                         }
                     }

@@ -32,6 +32,8 @@ export const KvCommand = {
   /** A prepare with span checks or increments. */
   prepareLevel4: 17,
   expireIdempotencyRecords: 19,
+  /** A prepare with a put that keeps a TTL. */
+  prepareLevel6: 20,
 } as const
 
 /** Those for a range are defined in kv-queries.ts. Clients send only `get` and `scan`. */

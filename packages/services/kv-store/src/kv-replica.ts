@@ -95,6 +95,7 @@ export class KvReplica {
     })
     this.#leader = {
       span: this.span,
+      level: () => reader.level,
       awaitClock: (isNeeded) => (isNeeded ? this.#awaitClock() : null),
       timeMs: (isByQuorum) => this.#timeMs(isByQuorum),
       hasLockWaiters: (key) => deps.lockQueues.hasWaiters(key),
@@ -150,7 +151,7 @@ export class KvReplica {
     const { state, span } = this
     this.polls.applying(kind, body)
     const command = commandOf(kind)
-    const isPrepare = kind === KvCommand.prepare || kind === KvCommand.prepareLevel4
+    const isPrepare = kind === KvCommand.prepare || kind === KvCommand.prepareLevel4 || kind === KvCommand.prepareLevel6
     const prepared = isPrepare && this.#queue.hasProposed && command.claim(body, span)
     if (prepared) this.#queue.prepared(prepared)
     if (this.#replyBytes > ENTRY_REPLY_BYTES_MAX) return new KvError('TryLater', 'too many large replies at once')

@@ -44,6 +44,8 @@ test('each command reads only the keys that it declares', async () => {
   await client.txn({ checks: [{ key: 'b', value: '1' }], gets: ['c'], writes: [put('d')] })
   await client.txn({ checks: [{ key: 'b', value: '1' }], gets: ['x'], writes: [put('e'), put('y')] })
   await client.txn({ writes: [{ increment: { key: 'b', delta: 1 } }, { increment: { key: 'y', delta: 1 } }] })
+  await client.put('b', '1', { keepTtl: true })
+  await client.batch([put('b'), put('y')], { keepTtl: true })
   await client.deleteRange({ prefix: 'c' })
   await client.delete('d')
   const lease = await client.lease({ ttlMs: 1_000, keepAlive: false })

@@ -51,7 +51,7 @@ const write = named(
     {
       put: requestBody(
         { key, value: bytesText('The value') },
-        { ttlMs, lease: requestBody({ key, revision: integer('Its revision') }) },
+        { ttlMs, lease: requestBody({ key, revision: integer('Its revision') }), keepTtl: flag('Keep the TTL or lease of the key, without restarting it') },
       ),
       delete: requestBody({ key }),
       increment: requestBody({ key }, { delta, ttlMs: counterTtlMs }),
@@ -175,7 +175,7 @@ function toWrite({ put, delete: remove, increment }: Static<typeof write>) {
   const bytes = fromText(name)
   const lease = put?.lease && { key: fromText(put.lease.key), revision: put.lease.revision }
   const op: TxnWrite | IncrementOp = put
-    ? { put: { key: bytes, value: fromText(put.value), ttlMs: put.ttlMs, lease } }
+    ? { put: { key: bytes, value: fromText(put.value), ttlMs: put.ttlMs, lease, keepTtl: put.keepTtl } }
     : increment
       ? { increment: { ...increment, key: bytes } }
       : { delete: { key: bytes } }

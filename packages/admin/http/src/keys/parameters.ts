@@ -21,6 +21,7 @@ export const parametersAbout = {
   max_age: 'The snapshot ends at this age, written like `ttl`. Default 5m; at most 24h.',
   ttl: 'Delete the key after this time, such as 30s or 1h30m; at least 1s. A plain number means seconds.',
   ttl_ms: 'The TTL as a whole number of milliseconds; `ttl` takes units.',
+  keep_ttl: 'Keep the TTL or lease of the key, without restarting it.',
   lease: 'Delete the key once this other key, which has a TTL, expires or changes.',
   lease_revision: 'The revision of that key. Default: its present one.',
   initial: 'First send the existing keys.',

@@ -68,8 +68,8 @@ export const valueRoutes = [
     method: 'PUT',
     path: KEY_PATH,
     operationId: 'putKey',
-    about: 'Store the body as the value of a key, and replace its TTL or lease.',
-    parameters: ['key', 'ttl', 'ttl_ms', 'lease', 'lease_revision'],
+    about: 'Store the body as the value of a key, and without `keep_ttl` replace its TTL or lease.',
+    parameters: ['key', 'ttl', 'ttl_ms', 'keep_ttl', 'lease', 'lease_revision'],
     headers: { ...CONDITIONS, ...IDEMPOTENCY_HEADER },
     body: 'bytes',
     answers: named('PutResult', record({ revision: integer('Also in the ETag') })),
@@ -84,6 +84,7 @@ export const valueRoutes = [
       const leaseRevision = parameters.integer('lease_revision')
       if (!leaseKey && leaseRevision !== undefined)
         throw badRequest('lease_revision needs lease', 'name the key of the lease')
+      const keepTtl = parameters.flag('keep_ttl')
       const checks = checksOf(key, request)
       const client = request.authorize(
         (user) =>
@@ -91,7 +92,7 @@ export const valueRoutes = [
       )
       const lease = leaseKey && (await atRevision(client, leaseKey, leaseRevision, Boolean(idempotent)))
       try {
-        const revision = await write(idempotent ?? client, checks, { put: { key, value, ttlMs, lease } })
+        const revision = await write(idempotent ?? client, checks, { put: { key, value, ttlMs, lease, keepTtl } })
         reply.header('etag', `"${revision}"`)
         return { revision }
       } catch (thrown) {

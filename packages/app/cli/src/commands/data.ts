@@ -26,18 +26,22 @@ export interface ReadFlags extends ClientFlags, LiteralFlag {
   readonly metadata?: boolean
 }
 
-export interface CasFlags extends ClientFlags, LiteralFlag {
+interface LifetimeFlags {
+  readonly ttl?: string
+  readonly lease?: string
+  readonly keepTtl?: boolean
+}
+
+export interface CasFlags extends ClientFlags, LiteralFlag, LifetimeFlags {
   readonly expect?: string
   readonly absent?: boolean
   readonly value: string
-  readonly ttl?: string
-  readonly lease?: string
 }
 
 export async function put(
   key: string,
   value: string | undefined,
-  flags: ClientFlags & LiteralFlag & { readonly file?: string; readonly ttl?: string; readonly lease?: string },
+  flags: ClientFlags & LiteralFlag & LifetimeFlags & { readonly file?: string },
 ): Promise<void> {
   const format = parseFormat(flags.output)
   if (value === undefined ? flags.file === undefined && process.stdin.isTTY : flags.file !== undefined)
@@ -50,7 +54,7 @@ export async function put(
   if (value === undefined && flags.file === undefined && valueBytes.length === 0) throw notOneValue()
   await withKeys(flags, async (client) => {
     const lease = flags.lease === undefined ? undefined : await currentLease(client, flags.lease, flags)
-    await client.put(keyBytes, valueBytes, { ttlMs, lease })
+    await client.put(keyBytes, valueBytes, { ttlMs, lease, keepTtl: flags.keepTtl })
   })
   if (value?.startsWith('@') && !flags.literal && looksLikeFile(value.slice(1)))
     printWarning(`the text "${value}" was stored; to store the contents of a file, use --file ${value.slice(1)}`)
@@ -224,7 +228,7 @@ export async function cas(key: string, flags: CasFlags): Promise<number> {
   const ttlMs = flags.ttl === undefined ? undefined : parseTtl(flags.ttl)
   const result = await withKeys(flags, async (client) => {
     const lease = flags.lease === undefined ? undefined : await currentLease(client, flags.lease, flags)
-    return client.compareAndSet(keyBytes, { expect, value }, { ttlMs, lease })
+    return client.compareAndSet(keyBytes, { expect, value }, { ttlMs, lease, keepTtl: flags.keepTtl })
   })
   const current = result.succeeded || result.current === undefined ? null : showText(result.current)
   await print(format, {

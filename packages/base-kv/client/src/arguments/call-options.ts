@@ -30,7 +30,7 @@ const isCondition = ({ name, value }: UnknownField): boolean =>
   PERMISSION.test(name) ? value === false : CONDITION.test(name) && value !== false
 
 const CALL = ['timeoutMs', 'signal']
-const LIFETIME_FIELDS = ['ttlMs', 'lease']
+const LIFETIME_FIELDS = ['ttlMs', 'lease', 'keepTtl']
 
 function hintFor(field: UnknownField): string | undefined {
   if (matches(field, RETURNING)) return 'for the previous value, use the gets of txn'

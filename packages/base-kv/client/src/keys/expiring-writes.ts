@@ -1,4 +1,4 @@
-/** A compare-and-set or batch with a TTL, a lease or an increment is sent as a transaction. */
+/** A compare-and-set or batch with a TTL, a lease, `keepTtl` or an increment is sent as a transaction. */
 import type { Bytes, Lifetime } from '../options.ts'
 import {
   badRequest,
@@ -27,7 +27,7 @@ export function encodeCompareAndSet(
   checkChange(change)
   const own = lifetimeIn(change)
   const ofCall = lifetimeIn(options)
-  if (own && ofCall) throw badRequest('both the change and the options have a TTL or lease', 'give one of them')
+  if (own && ofCall) throw badRequest('both the change and the options have a TTL, a lease or keepTtl', 'give one of them')
   const lifetime = own ?? ofCall
   if (!lifetime) return { request: compareAndSetRequest(key, change, limit), decode: decodeCompareAndSet }
   const { expect, value } = change
@@ -63,7 +63,7 @@ export function encodeBatch(
     const { put, delete: remove, increment } = partsOf(op)
     if (increment) return { increment }
     return put
-      ? { put: { key: put.key, value: put.value, ...lifetimeIn(put) } }
+      ? { put: { key: put.key, value: put.value, ttlMs: put.ttlMs, lease: put.lease, keepTtl: put.keepTtl } }
       : { delete: { key: remove?.key as Bytes } }
   })
   return encodeTxn({ writes }, limit, { lifetime }).request

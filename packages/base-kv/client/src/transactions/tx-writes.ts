@@ -3,11 +3,13 @@ import { type Boundary, compareKeys, contains, counterSum, KvError, ownBytes, pa
 import type { Lifetime } from '../options.ts'
 import { type IncrementOp } from '../keys/request.ts'
 import { idOf } from './tx-spans.ts'
-import type { TxnWrite } from './txn.ts'
+import { keepsTtl, type TxnWrite } from './txn.ts'
 
 export interface BufferedWrite {
   readonly key: Uint8Array
   readonly op: TxnWrite | IncrementOp
+  /** An increment that precedes a put with `keepTtl`, and gives the key its TTL if it is absent. */
+  readonly creator?: IncrementOp | undefined
   /** The write is an increment, so its result depends on the stored value. */
   readonly needsStored: boolean
   /**
@@ -26,6 +28,16 @@ function sum(count: number, delta: number): number {
 const added = (value: Uint8Array | undefined, delta: number): Uint8Array =>
   ownBytes(Buffer.from(String(sum(value ? parseCounter(value) : 0, delta))))
 
+/** The lifetime with which a put would leave the key as this write does. */
+export function lifetimeOf({ op }: BufferedWrite): Lifetime {
+  if ('put' in op) return op.put
+  return 'delete' in op ? {} : { keepTtl: true }
+}
+
+/** The increment that gives the key a TTL if it is absent. */
+export const creatorOf = ({ op, creator }: BufferedWrite): IncrementOp | undefined =>
+  'increment' in op && op.increment.ttlMs ? op : creator
+
 export class TxWrites {
   readonly #writes = new Map<string, BufferedWrite>()
 
@@ -39,11 +51,14 @@ export class TxWrites {
   }
 
   all(): (TxnWrite | IncrementOp)[] {
-    return Array.from(this.#writes.values(), ({ op }) => op)
+    return [...this.#writes.values()].flatMap(({ creator, op }) => (creator ? [creator, op] : op))
   }
 
-  put(key: Uint8Array, value: Uint8Array, lifetime: Lifetime | undefined): void {
-    this.#set({ key, op: { put: { ...lifetime, key, value } }, needsStored: false, valueAfter: () => ownBytes(value) })
+  /** @throws KvError BadRequest */
+  put(key: Uint8Array, value: Uint8Array, lifetime: Lifetime = {}): void {
+    const earlier = keepsTtl(lifetime) ? this.find(key) : undefined
+    const op = { put: { ...(earlier ? lifetimeOf(earlier) : lifetime), key, value } }
+    this.#set({ key, op, creator: earlier && creatorOf(earlier), needsStored: false, valueAfter: () => ownBytes(value) })
   }
 
   delete(key: Uint8Array): void {
@@ -54,7 +69,7 @@ export class TxWrites {
   increment(key: Uint8Array, change: number, newTtlMs: number | undefined): void {
     const earlier = this.find(key)
     const op = earlier?.op ?? { increment: { key, delta: 0, ttlMs: newTtlMs } }
-    if ('put' in op) return this.put(key, added(earlier?.valueAfter(undefined), change), op.put)
+    if ('put' in op) return this.put(key, added(earlier?.valueAfter(undefined), change), { keepTtl: true })
     if ('delete' in op) return this.put(key, added(undefined, change), { ttlMs: newTtlMs })
     const increment = { ...op.increment, delta: sum(op.increment.delta ?? 0, change) }
     this.#set({ key, op: { increment }, needsStored: true, valueAfter: (stored) => added(stored, increment.delta) })

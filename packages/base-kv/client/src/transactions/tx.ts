@@ -10,7 +10,7 @@ import { TxScan } from './tx-scan.ts'
 import type { TxSource } from './tx-source.ts'
 import { joinScans } from './tx-span-checks.ts'
 import { idOf, type ReadSpan, spanOfKey, toKeySpan, toReadSpan } from './tx-spans.ts'
-import { TxWrites } from './tx-writes.ts'
+import { creatorOf, lifetimeOf, TxWrites } from './tx-writes.ts'
 import { incrementToWire, type SpanCheck, tooManySpanKeys, type TxnCheck, type TxnWrite } from './txn.ts'
 import { encodeJson, jsonOf } from '../values.ts'
 
@@ -18,6 +18,12 @@ import { encodeJson, jsonOf } from '../values.ts'
 export interface SpanTx {
   /** Sees this attempt's own writes, and returns the same value each time. */
   get(key: Bytes): Promise<Uint8Array | undefined>
+  /**
+   * Like `get`, with the key's revision, TTL and lease. A key that this attempt has written has revision 0. A renewal is no
+   * conflict, so write with `keepTtl` instead of the `ttlMs` that this returns.
+   */
+  getEntry(key: Bytes): Promise<Entry | undefined>
+  /** Replaces the key's value, and without `keepTtl` also its TTL or lease. */
   put(key: Bytes, value: Bytes, lifetime?: Lifetime): void
   delete(key: Bytes): void
   /**
@@ -79,15 +85,25 @@ export class Attempt implements SpanTx {
     const key = this.#key(name, options, [])
     const written = this.#writes.find(key)
     if (written && !written.needsStored) return written.valueAfter(undefined)
-    const id = idOf(key)
-    let read = this.#reads.get(id)
-    if (!read) {
-      if (this.#reads.size >= this.#readsMax) throw this.#tooManyReads()
-      read = { key, entry: this.#deps.source.getEntry(key) }
-      this.#reads.set(id, read)
-    }
-    const entry = await read.entry
+    const entry = await this.#read(key)
     return written ? written.valueAfter(entry?.value) : entry && ownBytes(entry.value)
+  }
+
+  readonly getEntry = async (name: Bytes, options?: object): Promise<Entry | undefined> => {
+    const key = this.#key(name, options, [])
+    const written = this.#writes.find(key)
+    const lifetime = written ? lifetimeOf(written) : { keepTtl: true }
+    const stored = lifetime.keepTtl ? await this.#read(key) : undefined
+    const value = written ? written.valueAfter(stored?.value) : stored && ownBytes(stored.value)
+    if (!value) return undefined
+    const { ttlMs, lease }: Lifetime = stored ?? (written && creatorOf(written)?.increment) ?? lifetime
+    return {
+      key: ownBytes(key),
+      value,
+      revision: written ? 0 : (stored?.revision ?? 0),
+      ...(ttlMs != null && { ttlMs }),
+      ...(lease && { lease: { key: ownBytes(checkedKey(lease.key)), revision: lease.revision } }),
+    }
   }
 
   readonly getJson = async <T = unknown>(name: Bytes, options?: object): Promise<T | undefined> => {
@@ -124,7 +140,7 @@ export class Attempt implements SpanTx {
 
   readonly put = (name: Bytes, value: Bytes, lifetime?: Lifetime): void => {
     if (lifetime !== undefined) checkObject(lifetime, 'the lifetime', '{ ttlMs: 30_000 }')
-    const key = this.#key(name, lifetime, ['ttlMs', 'lease'])
+    const key = this.#key(name, lifetime, ['ttlMs', 'lease', 'keepTtl'])
     this.#writes.put(key, ownBytes(checkedValue(value, this.#deps.limit)), lifetime)
   }
 
@@ -165,6 +181,14 @@ export class Attempt implements SpanTx {
       writes: this.#writes.all(),
       refusal: excess.length > 0 ? this.#tooManyReads() : undefined,
     }
+  }
+
+  /** The stored entry, which the commit will check. */
+  #read(key: Uint8Array): Promise<Entry | undefined> {
+    return this.#reads.getOrInsertComputed(idOf(key), () => {
+      if (this.#reads.size >= this.#readsMax) throw this.#tooManyReads()
+      return { key, entry: this.#deps.source.getEntry(key) }
+    }).entry
   }
 
   #count({ key, value }: KeyValue): void {

@@ -1,7 +1,7 @@
 /** Validates and encodes transactions and renewals. A misspelled field is an error: it could drop a condition. */
 import { compareKeys, KvError, limits, ownBytes } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
-import { checkFields, checkObject, wrongType } from '../arguments/check-arguments.ts'
+import { checkFields, checkFlag, checkObject, wrongType } from '../arguments/check-arguments.ts'
 import { type Entry, entryOf, type KeyAt } from '../keys/entry.ts'
 import type { Bytes, CallOptions, Lifetime } from '../options.ts'
 import {
@@ -74,11 +74,21 @@ export interface TxnEncoding {
   readonly turn?: v1.TxnTurn.$Properties | undefined
 }
 
-/** The TTL or lease in an object, which may be anything that a JavaScript caller passes. */
+/** The TTL, lease or `keepTtl` in an object, which may be anything that a JavaScript caller passes. */
 export function lifetimeIn(source: Lifetime | undefined): Lifetime | undefined {
   const ttlMs = source?.ttlMs ?? undefined
   const lease = source?.lease ?? undefined
-  return ttlMs === undefined && lease === undefined ? undefined : { ttlMs, lease }
+  // Any other value than a boolean is refused when the write is encoded.
+  const keepTtl = source?.keepTtl === false ? undefined : (source?.keepTtl ?? undefined)
+  return ttlMs === undefined && lease === undefined && keepTtl === undefined ? undefined : { ttlMs, lease, keepTtl }
+}
+
+/** @throws KvError BadRequest */
+export function keepsTtl({ ttlMs, lease, keepTtl }: Lifetime): boolean {
+  checkFlag(keepTtl, 'keepTtl')
+  if (keepTtl && (ttlMs != null || lease != null))
+    throw badRequest('a put that keeps the TTL cannot also have a TTL or lease', 'give one of them')
+  return Boolean(keepTtl)
 }
 
 /** @throws KvError BadRequest */
@@ -98,9 +108,9 @@ export function encodeTxn(
   const gets = listOf(txn.gets, 'gets', limits.txnReadsMax).map((key) => ownBytes(checkedKey(key)))
   const parts: Part[] = [
     ...checks.map(({ key, value, span }) => ({ key: key ?? span?.span?.start ?? NO_BYTES, value })),
-    ...[...writes, ...otherwise].map(({ key, value, increment }) => ({
-      key: key ?? increment?.key ?? NO_BYTES,
-      value,
+    ...[...writes, ...otherwise].map(({ key, value, increment, putKeepTtl }) => ({
+      key: key ?? (increment ?? putKeepTtl)?.key ?? NO_BYTES,
+      value: value ?? putKeepTtl?.value,
     })),
     ...gets.map((key) => ({ key })),
   ]
@@ -228,10 +238,12 @@ function writeToWire(op: TxnWrite | IncrementOp, limit: ValueLimit, fallback?: L
     checkShape(op.delete, 'a delete', ['key'])
     return { key: checkedKey(op.delete.key) }
   }
-  checkShape(op.put, 'a put', ['key', 'value', 'ttlMs', 'lease'])
+  checkShape(op.put, 'a put', ['key', 'value', 'ttlMs', 'lease', 'keepTtl'])
   if (op.put.value === undefined) throw badRequest('a put has no value', 'add one, or use delete')
-  const { ttlMs, lease } = lifetimeIn(op.put) ?? fallback ?? {}
+  const lifetime = lifetimeIn(op.put) ?? { ...fallback, keepTtl: op.put.keepTtl ?? fallback?.keepTtl }
+  const { ttlMs, lease } = lifetime
   const put = { key: checkedKey(op.put.key), value: checkedValue(op.put.value, limit) }
+  if (keepsTtl(lifetime)) return { putKeepTtl: put }
   if (ttlMs === undefined) return lease === undefined ? put : { ...put, lease: keyAtToWire(lease, 'the lease') }
   if (lease !== undefined) throw badRequest('a key cannot have both a TTL and a lease', 'give one of them')
   return { ...put, ttlMs: checkedTtl(ttlMs) }

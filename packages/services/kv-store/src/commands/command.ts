@@ -65,6 +65,8 @@ export interface RequestDeps {
 /** A range at its leader, before a command is logged. */
 export interface Leader {
   readonly span: Span
+  /** The range's feature level. */
+  level(): number
   /** Refuses a command that needs the time of a majority of voters until the leader has it. */
   awaitClock(isNeeded: boolean): KvError | null
   timeMs(isByQuorum: boolean): number

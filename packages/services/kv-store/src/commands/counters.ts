@@ -5,7 +5,7 @@ import { MONOTONIC_TTL_MAX_MS } from '../expiry/quorum-clock.ts'
 import { checkKey, KvCommand } from '../kv-commands.ts'
 import { readKey } from '../request-readers.ts'
 import { toKey } from '../spans.ts'
-import { checkIncrement, incremented, LONGEST_INTEGER, readCounter } from '../state/counter.ts'
+import { checkIncrement, incremented, LONGEST_INTEGER, readContent } from '../state/counter.ts'
 import {
   type Applying,
   claimFirstKey,
@@ -50,7 +50,7 @@ function increment(body: Uint8Array, range: Applying): Uint8Array | KvError {
   const refusal = refuseWrite(range, key)
   if (refusal) return refusal
   const change = { delta: request.delta ?? 1, ttlMs: request.ttlMs ?? null }
-  const after = incremented(readCounter(pairs, key), change, change.ttlMs ? leaderTime(body) : 0)
+  const after = incremented(readContent(pairs, key), change, change.ttlMs ? leaderTime(body) : 0)
   if (after instanceof KvError) return after
   const revision = state.advance()
   state.put(pairs, key, after.value, revision, after.lifetime)

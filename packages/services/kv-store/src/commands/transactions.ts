@@ -8,7 +8,7 @@ import { endedLeases } from '../expiry/leases.ts'
 import { batches, checkKey, checkValue, EMPTY, KvCommand, type KvLimits, overLimit } from '../kv-commands.ts'
 import { preferringRecorded } from '../recorded-reply.ts'
 import { refuseLongRequest } from '../request-readers.ts'
-import { checkTxn } from '../txn/check-txn.ts'
+import { checkTxn, keepTtlUnavailable, refuseLevel } from '../txn/check-txn.ts'
 import { correctingTtls } from '../txn/reply-ttls.ts'
 import { applyTxn, refuseSpan } from '../txn/txn-apply.ts'
 import {
@@ -18,6 +18,7 @@ import {
   deletedKeys,
   evaluatedKeys,
   hasLongTtl,
+  keepsAnyTtl,
   keysOf,
   valuesRead,
   onlyDeletes,
@@ -35,7 +36,7 @@ const atomic = (
   freesSpace: (body) => onlyDeletes(() => decode(body)),
   admit(body, leader) {
     const { txn, home } = decode(body)
-    return refuseSpan(leader.span, txn, home) ?? leader.awaitClock(hasLongTtl(txn))
+    return refuseLevel(txn, leader.level()) ?? refuseSpan(leader.span, txn, home) ?? leader.awaitClock(hasLongTtl(txn))
   },
   claim: (body) => claimOf(decode(body).txn),
   writes: (body) => bothBranches(decode(body).txn),
@@ -137,7 +138,7 @@ function homeOfTxn(body: Uint8Array): Uint8Array | KvError {
 /** First verifies the leases that the transaction names. If one ends afterwards, its keys expire as usual. */
 function executeTxn(request: GatewayRequest, reply: GatewayReply, { gateway, timers }: RequestDeps): void {
   const { txn } = txnOf(request.body)
-  const answer = preferringRecorded(gateway, request, reply)
+  const answer = preferringRecorded(gateway, request, keepsAnyTtl(txn) ? explainingOldLeader(reply) : reply)
   const execute = (): void => gateway.execute(request, correctingTtls(gateway, timers, request, answer))
   const leases = bothBranches(txn).flatMap(({ lease }) => lease ?? [])
   // Synchronous where possible, to keep the order of a pipeline's operations.
@@ -151,6 +152,14 @@ function executeTxn(request: GatewayRequest, reply: GatewayReply, { gateway, tim
   }
   verify().then(execute, (thrown: unknown) => answer(toKvError(thrown)))
 }
+
+/** This node has checked the keys. A leader of release 0.8.0 takes a put that keeps a TTL for a write without a key. */
+const explainingOldLeader =
+  (reply: GatewayReply): GatewayReply =>
+  (error, response, position) => {
+    const isUnknown = error?.reason === 'unknownKind' || error?.message === 'the key is empty'
+    reply(isUnknown ? keepTtlUnavailable() : error, response, position)
+  }
 
 /** No revision is below 0. Every replica evaluates this check, so the queue itself need not be replicated. */
 const failingCheck = (key: string): Uint8Array =>

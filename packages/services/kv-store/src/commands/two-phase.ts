@@ -2,6 +2,7 @@
 import { KvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { KvCommand } from '../kv-commands.ts'
+import { refuseLevel } from '../txn/check-txn.ts'
 import { abort, decide, finish, forget, prepare, preparedPart } from '../txn/txn-apply.ts'
 import { amendIntent, decodeDecision, decodeIntent, encodeIntent } from '../txn/txn-table.ts'
 import { bothBranches, deletedKeys, evaluatedKeys, hasLongTtl, onlyDeletes, valuesRead } from '../txn/txn.ts'
@@ -20,7 +21,10 @@ const PREPARE = {
   traits: ['urgent'],
   freesSpace: (body) => onlyDeletes(() => decodeIntent(body)),
   check: decodes(decodeIntent),
-  admit: (body, leader) => leader.awaitClock(hasLongTtl(preparedPart(decodeIntent(body).txn, leader.span))),
+  admit(body, leader) {
+    const txn = preparedPart(decodeIntent(body).txn, leader.span)
+    return refuseLevel(txn, leader.level()) ?? leader.awaitClock(hasLongTtl(txn))
+  },
   claim(body, span) {
     const { id, txn } = decodeIntent(body)
     return prepareClaim(id, preparedPart(txn, span))
@@ -45,6 +49,7 @@ export const twoPhaseCommands: readonly Command[] = [
   { ...PREPARE, kind: KvCommand.prepare },
   // With a span check or an increment. A leader of release 0.8.0 refuses this kind below level 4.
   { ...PREPARE, kind: KvCommand.prepareLevel4 },
+  { ...PREPARE, kind: KvCommand.prepareLevel6 },
   {
     ...DECISION,
     kind: KvCommand.decide,

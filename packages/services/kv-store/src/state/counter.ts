@@ -22,8 +22,8 @@ export interface Increment {
 export const checkIncrement = ({ delta, ttlMs }: Increment): KvError | null =>
   Number.isSafeInteger(delta) ? checkTtl(ttlMs) : new KvError('BadRequest', 'the delta must be within ±(2^53 - 1)')
 
-/** Keeps the expiry version, so that increments neither restart the timer nor defeat an expire command in flight. */
-export function readCounter(pairs: Pick<RangeReader, 'getStored'>, key: string): Content | null {
+/** Keeps the expiry version, so that a write with this lifetime neither restarts it nor defeats an expire command in flight. */
+export function readContent(pairs: Pick<RangeReader, 'getStored'>, key: string): Content | null {
   const entry = readEntry(pairs, key)
   if (!entry) return null
   const lifetime = lifetimeOf(entry)

@@ -63,7 +63,7 @@ export function startLifetime(
   return lease && { ttlMs: 0, deadlineMs: 0, renewedAt: 0, lease }
 }
 
-/** Rises whenever the key's lifetime starts again: with each renewal, and each write but an increment. An expire command names it. */
+/** Rises whenever the key's lifetime starts again: with each renewal, and each write that does not keep it. An expire command names it. */
 export const expiryVersion = (revision: number, lifetime: Lifetime | null): number => lifetime?.renewedAt || revision
 
 /**

@@ -15,7 +15,7 @@ import type { Contention } from './contention.ts'
 import { divideTxn, type Part, partIndex } from './parts.ts'
 import { failedSpanCheck } from './span-checks.ts'
 import { type Decision, encodeIntent, type TxnId } from './txn-table.ts'
-import { hasSpanOrIncrement, NO_TXN, partOf, type RoutedTxn, type Txn } from './txn.ts'
+import { hasSpanOrIncrement, keepsAnyTtl, NO_TXN, partOf, type RoutedTxn, type Txn } from './txn.ts'
 
 /** Bounds the replies in flight: each of them can be as large as the limit for the whole transaction. */
 const READING_PARTS_MAX = 32
@@ -51,6 +51,12 @@ export class Conflict extends KvError {
   constructor(cause: KvError) {
     super(cause.code, cause.message, { hint: cause.hint })
   }
+}
+
+/** A leader of an earlier release would ignore the fields that it lacks, but refuses the kind. */
+function prepareKindOf(part: Txn): number {
+  if (keepsAnyTtl(part)) return KvCommand.prepareLevel6
+  return hasSpanOrIncrement(part) ? KvCommand.prepareLevel4 : KvCommand.prepare
 }
 
 export class Attempt {
@@ -142,7 +148,7 @@ export class Attempt {
   async #preparePart(key: string, part: Txn, isInKeyOrder: boolean): Promise<Part[]> {
     const { caller, contention } = this.#deps
     const body = encodeIntent({ id: this.id, txn: part, nowMs: 0, turn: this.#options.turn })
-    const kind = hasSpanOrIncrement(part) ? KvCommand.prepareLevel4 : KvCommand.prepare
+    const kind = prepareKindOf(part)
     let reply: v1.TxnPrepared
     try {
       const maxWaitMs = isInKeyOrder ? 0 : contention.shortWaitMs

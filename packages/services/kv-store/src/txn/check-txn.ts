@@ -1,5 +1,5 @@
 /** Validates a transaction before it is logged. */
-import { KvError, limits } from '@base-kv/base'
+import { KvError, limits, needsFeatureLevel } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { checkKey, checkRevision, checkTtl, checkValue, type KvLimits, overLimit } from '../kv-commands.ts'
 import { holds } from '../spans.ts'
@@ -8,6 +8,7 @@ import {
   bothBranches,
   type Check,
   isEmpty,
+  keepsAnyTtl,
   readKeys,
   type RoutedTxn,
   type SpanCheck,
@@ -37,15 +38,15 @@ export function checkTxn({ txn, request }: RoutedTxn, bytes: number, kvLimits: K
   return error
 }
 
-/** A span check or an increment replaces the other fields of its message. */
+/** A span check, an increment or a put that keeps a TTL replaces the other fields of its message. */
 function checkAlternatives({ checks, writes, otherwise }: v1.TxnRequest.$Properties): KvError | null {
   const isMixedCheck = ({ span, key, relation, revision, value }: v1.TxnCheck.$Properties): boolean =>
     Boolean(span && (key?.length || relation || revision != null || value))
-  const isMixedWrite = ({ increment, key, value, ttlMs, lease }: v1.TxnWrite.$Properties): boolean =>
-    Boolean(increment && (key?.length || value || ttlMs != null || lease))
+  const isMixedWrite = ({ increment, putKeepTtl, key, value, ttlMs, lease }: v1.TxnWrite.$Properties): boolean =>
+    Boolean((increment || putKeepTtl) && ((increment && putKeepTtl) || key?.length || value || ttlMs != null || lease))
   if (checks?.some(isMixedCheck)) return new KvError('BadRequest', 'a check with a span can have no other field')
   return writes?.some(isMixedWrite) || otherwise?.some(isMixedWrite)
-    ? new KvError('BadRequest', 'a write with an increment can have no other field')
+    ? new KvError('BadRequest', 'a write with an increment or put_keep_ttl can have no other field')
     : null
 }
 
@@ -77,6 +78,14 @@ function checkWrite({ value, ttlMs, lease, delta }: Write, kvLimits: KvLimits): 
       overLimit('the lease key', lease.key.length, 'bytes', limits.leaseKeyBytesMax))
   return checkTtl(ttlMs) ?? badLease ?? checkValue(value, kvLimits)
 }
+
+const KEEP_TTL_LEVEL = 6
+
+export const keepTtlUnavailable = (): KvError => needsFeatureLevel('keeping a TTL', KEEP_TTL_LEVEL)
+
+/** Why a range at this feature level cannot log the transaction. */
+export const refuseLevel = (txn: Txn, level: number): KvError | null =>
+  level < KEEP_TTL_LEVEL && keepsAnyTtl(txn) ? keepTtlUnavailable() : null
 
 export const checkReplySize = (gets: readonly v1.GetReply.$Properties[]): KvError | null =>
   overLimit(

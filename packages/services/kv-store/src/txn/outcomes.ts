@@ -2,16 +2,17 @@
 import { KvError, showBytesShort } from '@base-kv/base'
 import type { RangeReader } from '@base-kv/range'
 import { keyBytes } from '@base-kv/storage'
-import { type Content, incremented, readCounter } from '../state/counter.ts'
+import { EMPTY } from '../kv-commands.ts'
+import { type Content, incremented, readContent } from '../state/counter.ts'
 import { startLifetime } from '../state/entry.ts'
-import { bothBranches, type Txn, type Write } from './txn.ts'
+import { bothBranches, readsKey, type Txn, type Write } from './txn.ts'
 
 const withKey = ({ code, message, hint }: KvError, key: string): KvError =>
   new KvError(code, `cannot increment ${showBytesShort(keyBytes(key))}: ${message}`, { hint })
 
 /**
  * One entry per key, because the last write of a key is its only event. Null deletes.
- * @param stored the content of a key before the transaction; asked only for increments
+ * @param stored the content of a key before the transaction; asked only for increments and puts that keep a TTL
  */
 export function contentsAfter(
   writes: readonly Write[],
@@ -19,12 +20,13 @@ export function contentsAfter(
   nowMs: number,
 ): Map<string, Content | null> | KvError {
   const contents = new Map<string, Content | null>()
+  const before = (key: string): Content | null => (contents.has(key) ? (contents.get(key) ?? null) : stored(key))
   for (const write of writes) {
-    const { key, value, delta, ttlMs } = write
+    const { key, value, delta, ttlMs, keepsTtl } = write
     const content =
       delta === undefined
-        ? value && { value, lifetime: startLifetime(write, nowMs) }
-        : incremented(contents.has(key) ? (contents.get(key) ?? null) : stored(key), { delta, ttlMs }, nowMs)
+        ? value && { value, lifetime: keepsTtl ? (before(key)?.lifetime ?? null) : startLifetime(write, nowMs) }
+        : incremented(before(key), { delta, ttlMs }, nowMs)
     if (content instanceof KvError) return withKey(content, key)
     contents.set(key, content)
   }
@@ -32,23 +34,25 @@ export function contentsAfter(
 }
 
 /**
- * Reads the keys to which `txn` adds. It fails if an increment of either branch would, because a range that prepares
- * does not know the branch yet.
+ * Reads the keys to which `txn` adds, and the lifetimes that it keeps. It fails if an increment of either branch would,
+ * because a range that prepares does not know the branch yet.
  */
-export function readCounters(
+export function readContents(
   pairs: Pick<RangeReader, 'getStored'>,
   txn: Txn,
 ): Map<string, Content> | KvError | undefined {
-  if (bothBranches(txn).every(({ delta }) => delta === undefined)) return undefined
-  const counters = new Map<string, Content>()
+  if (!bothBranches(txn).some(readsKey)) return undefined
+  const counters = new Set(bothBranches(txn).flatMap(({ key, delta }) => (delta === undefined ? [] : key)))
+  const stored = new Map<string, Content>()
   const read = (key: string): Content | null => {
-    const content = readCounter(pairs, key)
-    if (content) counters.set(key, content)
+    const content = readContent(pairs, key)
+    // An intent stores the result, so a value that is only replaced stays out of it.
+    if (content) stored.set(key, counters.has(key) ? content : { ...content, value: EMPTY })
     return content
   }
   for (const writes of [txn.writes, txn.otherwise]) {
     const contents = contentsAfter(writes, read, 0)
     if (contents instanceof KvError) return contents
   }
-  return counters
+  return stored
 }

@@ -10,7 +10,7 @@ import { holds, type Span, toBoundary } from '../spans.ts'
 import { describeMeta, readEntry } from '../state/entry.ts'
 import type { KvState, PairWriter } from '../state/kv-state.ts'
 import { checkReplySize } from './check-txn.ts'
-import { contentsAfter, readCounters } from './outcomes.ts'
+import { contentsAfter, readContents } from './outcomes.ts'
 import { type Decision, decodeIntent, encodeDecision, type Intent, type TxnId, uncommitted } from './txn-table.ts'
 import { branchOf, type Check, extentOf, NO_TXN, partOf, type RoutedTxn, type Txn } from './txn.ts'
 
@@ -152,7 +152,7 @@ function evaluate({ pairs, state }: Applying, { txn, turn, nowMs }: Omit<Intent,
     const tooLarge = checkReplySize(gets)
     if (tooLarge) return tooLarge
   }
-  const counters = readCounters(pairs, txn)
+  const counters = readContents(pairs, txn)
   if (counters instanceof KvError) return counters
   const takesTurns = turn && state.level >= replayLevels.extendedTransactions
   if (takesTurns && turn.yieldsAt?.length)

@@ -21,7 +21,7 @@ export interface Intent {
   readonly id: TxnId
   readonly txn: Txn
   readonly nowMs: number
-  /** The existing keys to which its increments add, so that finishing it reads nothing. */
+  /** The existing keys to which its increments add or whose lifetime it keeps, so that finishing it reads nothing. */
   readonly counters?: ReadonlyMap<string, Content> | undefined
   /** Only in a prepare command. */
   readonly turn?: v1.TxnTurn.$Properties | null | undefined

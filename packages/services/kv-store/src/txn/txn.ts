@@ -39,6 +39,8 @@ export interface Write {
   readonly lease: KeyAt | null
   /** Set if the write is an increment. `value` is then a stand-in that is at least as long as the result. */
   readonly delta?: number
+  /** Set if the write is a put that keeps the key's TTL or lease. */
+  readonly keepsTtl?: true
 }
 
 export interface Txn {
@@ -53,8 +55,8 @@ export const NO_TXN: Txn = { checks: [], spans: [], writes: [], otherwise: [], g
 
 const SMALLEST_KEY = '\0'
 
-// A span check or an increment leaves the key of its message empty. Releases before 0.4.0 logged and ignored such a field
-// beside a key, and their entries must be applied in the same way.
+// A span check, an increment or a put that keeps a TTL leaves the key of its message empty, so a release that lacks the field
+// refuses it. Such a release logged and ignored the field beside a key, and its entries must be applied in the same way.
 const isIncrement = ({ key, increment }: v1.TxnWrite.$Properties): boolean => Boolean(increment) && !key?.length
 const isSpanCheck = ({ key, span }: v1.TxnCheck.$Properties): boolean => Boolean(span) && !key?.length
 
@@ -63,14 +65,19 @@ function toWrite(write: v1.TxnWrite.$Properties): Write {
     const { key, delta, ttlMs } = write.increment ?? {}
     return { key: toKey(key), value: LONGEST_INTEGER, ttlMs: ttlMs ?? null, lease: null, delta: delta ?? 1 }
   }
+  if (write.putKeepTtl && !write.key?.length) {
+    const { key, value } = write.putKeepTtl
+    return { key: toKey(key), value: value ?? EMPTY, ttlMs: null, lease: null, keepsTtl: true }
+  }
   const { key, value = null, ttlMs = null, lease } = write
   return { key: toKey(key), value, ttlMs, lease: lease ? toKeyAt(lease) : null }
 }
 
-const writeToWire = ({ key, value, ttlMs, lease, delta }: Write): v1.TxnWrite.$Properties =>
-  delta === undefined
-    ? { key: keyBytes(key), value, ttlMs, lease: lease && keyAtToWire(lease) }
-    : { increment: { key: keyBytes(key), delta, ttlMs } }
+function writeToWire({ key: name, value, ttlMs, lease, delta, keepsTtl }: Write): v1.TxnWrite.$Properties {
+  const key = keyBytes(name)
+  if (delta !== undefined) return { increment: { key, delta, ttlMs } }
+  return keepsTtl ? { putKeepTtl: { key, value } } : { key, value, ttlMs, lease: lease && keyAtToWire(lease) }
+}
 
 function toSpanCheck({ span: check }: v1.TxnCheck.$Properties): SpanCheck {
   const { start, end } = toSpan(check?.span)
@@ -166,18 +173,23 @@ export const anchorsOf = (txn: Txn): string[] => keysOf(txn).concat(txn.spans.ma
 
 export const claimOf = (txn: Txn): Claim => ({ writes: writtenKeys(txn), reads: readKeys(txn), spans: txn.spans })
 
-export const valuesRead = (txn: Txn): number =>
-  bothBranches(txn).reduce((sum, { delta }) => sum + Number(delta !== undefined), txn.checks.length + txn.gets.length)
+/** Whether the result of a write depends on what its key holds. */
+export const readsKey = ({ delta, keepsTtl }: Write): boolean => delta !== undefined || keepsTtl === true
 
-/** The keys whose stored values it needs: those that it checks, gets or adds to. */
+export const valuesRead = (txn: Txn): number =>
+  bothBranches(txn).reduce((sum, write) => sum + Number(readsKey(write)), txn.checks.length + txn.gets.length)
+
+/** The keys whose stored values it needs: those that it checks, gets or adds to, and those whose TTL it keeps. */
 export const evaluatedKeys = (txn: Txn): string[] =>
-  readKeys(txn).concat(bothBranches(txn).flatMap(({ key, delta }) => (delta === undefined ? [] : key)))
+  readKeys(txn).concat(bothBranches(txn).flatMap((write) => (readsKey(write) ? write.key : [])))
 
 export const deletedKeys = (txn: Txn): string[] =>
   bothBranches(txn).flatMap(({ key, value, ttlMs, lease }) => (!value || ttlMs || lease ? key : []))
 
 export const hasSpanOrIncrement = (txn: Txn): boolean =>
   txn.spans.length > 0 || bothBranches(txn).some(({ delta }) => delta !== undefined)
+
+export const keepsAnyTtl = (txn: Txn): boolean => bothBranches(txn).some(({ keepsTtl }) => keepsTtl)
 
 /** The smallest span that holds all keys and spans; null if there are none. */
 export function extentOf(txn: Txn): Span | null {
