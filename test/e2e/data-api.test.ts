@@ -351,6 +351,13 @@ describe('CLI', () => {
     for (const key of ['visits', 'claim']) expect((await client.getEntry(key))?.ttlMs).toBeGreaterThan(0)
   })
 
+  test('put prints its revision, and del whether it found the key', async () => {
+    const json = async (...words: string[]) => JSON.parse(await cluster.ok([...words, '-o', 'json'], inProcess))
+    expect(await json('put', 'said', '1')).toEqual({ ok: true, revision: (await client.getEntry('said'))?.revision })
+    expect(await json('del', 'said')).toEqual({ ok: true, found: true })
+    expect(await json('del', 'said')).toEqual({ ok: true, found: false })
+  })
+
   test('put and cas keep a TTL', async () => {
     await client.put('kept', '1', { ttlMs: 3_600_000 })
     await cluster.ok(['put', 'kept', '2', '--keep-ttl'], inProcess)

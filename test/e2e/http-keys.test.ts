@@ -97,6 +97,13 @@ test('TTLs, leases, renewals, increments and transactions', async () => {
   expect((await call('POST', '/txn', txn)).json).toMatchObject({ succeeded: false, entries: [{}, { value: 'hex:ff' }] })
 })
 
+test('a delete says whether it found the key, also to its repeat', async () => {
+  await call('PUT', '/kv/found', '1')
+  const found = async (headers = {}) => (await call('DELETE', '/kv/found', undefined, headers)).headers['base-kv-found']
+  const once = { 'idempotency-key': 'found' }
+  expect([await found(once), await found(once), await found()]).toEqual(['true', 'true', 'false'])
+})
+
 test('a put keeps a TTL, also in a transaction', async () => {
   await call('PUT', '/kv/kept?ttl=1h', '1')
   expect((await call('PUT', '/kv/kept?keep_ttl', '2')).status).toBe(200)

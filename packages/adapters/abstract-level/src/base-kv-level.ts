@@ -106,12 +106,12 @@ export class BaseKvLevel<KDefault = string, VDefault = string> extends AbstractL
 
   async _put(key: Uint8Array, value: Uint8Array): Promise<void> {
     if (this.#opening) await this.#opening
-    return this.#client.put(this.#prefix.add(key), value)
+    await this.#client.put(this.#prefix.add(key), value)
   }
 
   async _del(key: Uint8Array): Promise<void> {
     if (this.#opening) await this.#opening
-    return this.#client.delete(this.#prefix.add(key))
+    await this.#client.delete(this.#prefix.add(key))
   }
 
   async _batch(operations: readonly EncodedOperation[], { atomic = true }: { atomic?: boolean }): Promise<void> {

@@ -21,6 +21,7 @@ import type { CompactOptions, NodeCompaction } from './admin/compact.ts'
 import type { DiscardOptions, RecoverOptions, RecreateOptions } from './admin/recover.ts'
 import type { KeySpan, KeyValue, ScanOptions, ScanRange } from './keys/scan.ts'
 import type { Snapshot, SnapshotOptions } from './keys/snapshot.ts'
+import type { DeleteResult, PutResult } from './keys/write-results.ts'
 import type { TransactOptions } from './transactions/transact.ts'
 import type { SpanTx } from './transactions/tx.ts'
 import type { AnyTransaction, PutOptions, RenewOptions, TxnResult } from './transactions/txn.ts'
@@ -35,7 +36,7 @@ import type { Watch, WatchOptions, WatchSpan } from './watch/watch.ts'
  */
 export interface SnapshotClient {
   /** Replaces the key's value, and without `keepTtl` also its TTL or lease. */
-  put(key: Bytes, value: Bytes, options?: PutOptions): Promise<void>
+  put(key: Bytes, value: Bytes, options?: PutOptions): Promise<PutResult>
   /** Like `get`, with the key's revision, TTL and lease. */
   getEntry(key: Bytes, options?: ReadOptions): Promise<Entry | undefined>
   /** Returns the value, or undefined if the key does not exist. */
@@ -54,9 +55,9 @@ export interface SnapshotClient {
    * Like `put`, serialized with `JSON.stringify`.
    * @throws KvError BadRequest if the value has no JSON form
    */
-  putJson(key: Bytes, value: unknown, options?: PutOptions): Promise<void>
+  putJson(key: Bytes, value: unknown, options?: PutOptions): Promise<PutResult>
   /** Deletes a key. Succeeds even if it does not exist. */
-  delete(key: Bytes, options?: CallOptions): Promise<void>
+  delete(key: Bytes, options?: CallOptions): Promise<DeleteResult>
   /** Atomically writes `value` if the current value is `expect`. With `expect: null`, the key must not exist. */
   compareAndSet(key: Bytes, change: Change, options?: PutOptions): Promise<CompareAndSetResult>
   /**

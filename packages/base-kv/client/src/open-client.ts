@@ -67,6 +67,7 @@ import {
   type Request,
   type ServiceCall,
 } from './keys/request.ts'
+import { decodeDelete, decodePut, decodeTxnPut, type DeleteResult, type PutResult } from './keys/write-results.ts'
 import { type CompactOptions, compactStores, type NodeCompaction } from './admin/compact.ts'
 import {
   type DiscardOptions,
@@ -128,12 +129,12 @@ class ClusterClient implements SnapshotClient {
     }
   }
 
-  put(key: Bytes, value: Bytes, options?: PutOptions): Promise<void> {
+  put(key: Bytes, value: Bytes, options?: PutOptions): Promise<PutResult> {
     const lifetime = lifetimeIn(options)
     const request = lifetime
       ? () => encodeTxn({ writes: [{ put: { key, value } }] }, this.#settings, { lifetime }).request
       : () => putRequest(key, value, this.#settings)
-    return this.#call(request, nothing, options, PUT_OPTIONS)
+    return this.#call(request, lifetime ? decodeTxnPut : decodePut, options, PUT_OPTIONS)
   }
 
   get(key: Bytes, options?: ReadOptions): Promise<Uint8Array | undefined> {
@@ -152,12 +153,12 @@ class ClusterClient implements SnapshotClient {
     return value && (jsonOf(value, name) as T)
   }
 
-  async putJson(key: Bytes, value: unknown, options?: PutOptions): Promise<void> {
+  async putJson(key: Bytes, value: unknown, options?: PutOptions): Promise<PutResult> {
     return this.put(key, encodeJson(value), options)
   }
 
-  delete(key: Bytes, options?: CallOptions): Promise<void> {
-    return this.#call(() => deleteRequest(key), nothing, options, DELETE_OPTIONS)
+  delete(key: Bytes, options?: CallOptions): Promise<DeleteResult> {
+    return this.#call(() => deleteRequest(key), decodeDelete, options, DELETE_OPTIONS)
   }
 
   async compareAndSet(key: Bytes, change: Change, options?: PutOptions): Promise<CompareAndSetResult> {

@@ -37,6 +37,8 @@ export const replayLevels = {
 
   /** kv.store: a write with an idempotency key gets a record of its own. Its leader marks it in the log. */
   idempotencyRecords: 6,
+  /** kv.store: the reply to a put has its revision, and the reply to a delete says whether it found the key. */
+  writeResults: 6,
 } as const
 
 /** The level of a range or store. Protobuf decodes a missing one as 0. */

@@ -3293,6 +3293,9 @@ export namespace basekv {
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
+            /** PutReply revision. */
+            revision: number;
+
             /**
              * Encodes the specified PutReply message. Does not implicitly {@link basekv.v1.PutReply.verify|verify} messages.
              * @param message PutReply message or plain object to encode
@@ -3316,6 +3319,9 @@ export namespace basekv {
 
             /** Properties of a PutReply. */
             interface $Properties {
+
+                /** PutReply revision */
+                revision?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -3558,6 +3564,9 @@ export namespace basekv {
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
+            /** DeleteReply found. */
+            found?: (boolean|null);
+
             /**
              * Encodes the specified DeleteReply message. Does not implicitly {@link basekv.v1.DeleteReply.verify|verify} messages.
              * @param message DeleteReply message or plain object to encode
@@ -3581,6 +3590,9 @@ export namespace basekv {
 
             /** Properties of a DeleteReply. */
             interface $Properties {
+
+                /** DeleteReply found */
+                found?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

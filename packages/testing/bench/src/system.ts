@@ -34,7 +34,7 @@ export interface System {
   startAgain(): System
   /** The evidence that acknowledged writes were synced. Call it after the load. */
   syncEvidence(): Promise<string>
-  put(key: Buffer, value: Buffer): Promise<void>
+  put(key: Buffer, value: Buffer): Promise<unknown>
   get(key: Buffer): Promise<Buffer | undefined>
   close(): Promise<void>
 }

@@ -7,9 +7,9 @@ import { type RegisterOperation, type RegisterValue, UNKNOWN_MAX } from './linea
 
 /** Failures must be KvErrors, whose `applied` decides how they are recorded. */
 export interface RegisterClient {
-  put(key: string, value: string): Promise<void>
+  put(key: string, value: string): Promise<unknown>
   get(key: string): Promise<Uint8Array | undefined>
-  delete(key: string): Promise<void>
+  delete(key: string): Promise<unknown>
   compareAndSet(
     key: string,
     change: { readonly expect: string | null; readonly value: string },

@@ -3,6 +3,7 @@ import { Type } from '@sinclair/typebox'
 import { KvError, toKvError } from '@base-kv/base'
 import {
   type SnapshotClient,
+  type DeleteResult,
   type KeyAt,
   type KeyWriter,
   showText,
@@ -105,7 +106,7 @@ export const valueRoutes = [
     method: 'DELETE',
     path: KEY_PATH,
     operationId: 'deleteKey',
-    about: 'Delete a key. Succeeds even if it does not exist. With `recurse`, delete a prefix and count its keys.',
+    about: 'Delete a key. Succeeds even if it does not exist; without a condition, base-kv-found says whether it did. With `recurse`, delete a prefix and count its keys.',
     parameters: ['key', 'recurse', 'all'],
     headers: { ...CONDITIONS, ...IDEMPOTENCY_HEADER },
     answers: named('DeleteResult', record({ deleted: integer('The number of keys that `recurse` deleted') })),
@@ -118,7 +119,10 @@ export const valueRoutes = [
       const checks = checksOf(key, request)
       const client = request.authorize((user) => user.hasKey('write', DEFAULT_STORE, key))
       const writer = request.idempotent ?? client
-      await (checks.length > 0 ? write(writer, checks, { delete: { key } }) : writer.delete(key))
+      if (checks.length > 0) return void (await write(writer, checks, { delete: { key } }))
+      // The copy lacks the property below feature level 6.
+      const { found }: Partial<DeleteResult> = { ...(await writer.delete(key)) }
+      if (found !== undefined) request.reply.header('base-kv-found', String(found))
       return undefined
     },
   }),

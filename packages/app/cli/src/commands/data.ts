@@ -52,16 +52,16 @@ export async function put(
   const valueBytes = value === undefined ? await readValue(flags.file ?? '-') : bytesOf(value, flags)
   // `put key $UNSET` in a script must not store an empty value.
   if (value === undefined && flags.file === undefined && valueBytes.length === 0) throw notOneValue()
-  await withKeys(flags, async (client) => {
+  const result = await withKeys(flags, async (client) => {
     const lease = flags.lease === undefined ? undefined : await currentLease(client, flags.lease, flags)
-    await client.put(keyBytes, valueBytes, { ttlMs, lease, keepTtl: flags.keepTtl })
+    return client.put(keyBytes, valueBytes, { ttlMs, lease, keepTtl: flags.keepTtl })
   })
   if (value?.startsWith('@') && !flags.literal && looksLikeFile(value.slice(1)))
     printWarning(`the text "${value}" was stored; to store the contents of a file, use --file ${value.slice(1)}`)
   // Only for a person: a script that writes binary data would be warned on every call.
   if (process.stderr.isTTY && !flags.literal && /^(?:hex|base64):/.test(value ?? ''))
     printWarning(`the value was decoded to ${valueBytes.length} bytes; add --literal to store it as typed`)
-  await print(format, done)
+  await print(format, done(result))
 }
 
 /** In consul and curl, `@name` reads a file. A value such as `@alice` is ordinary text. */
@@ -86,8 +86,7 @@ export async function del(
   }
   if (key !== undefined) {
     const keyBytes = bytesOf(key, flags)
-    await withKeys(flags, (client) => client.delete(keyBytes))
-    return print(format, done)
+    return print(format, done(await withKeys(flags, (client) => client.delete(keyBytes))))
   }
   const span = spanOf(flags)
   // An empty prefix is usually an unset shell variable.
@@ -136,7 +135,7 @@ export async function renew(
       revision === undefined ? await currentLease(client, key, flags) : { key: bytesOf(key, flags), revision }
     if (!(await client.renew(lease, { ttlMs }))) throw noLease(key)
   })
-  await print(format, done)
+  await print(format, done())
 }
 
 async function currentLease(client: SnapshotClient, key: string, flags: LiteralFlag): Promise<KeyAt> {
@@ -180,7 +179,7 @@ function writeValue(path: string, value: Uint8Array): void {
   }
 }
 
-const done = { json: { ok: true }, table: () => 'OK\n', raw: () => '' }
+const done = (result?: object) => ({ json: { ok: true, ...result }, table: () => 'OK\n', raw: () => '' })
 
 export async function get(key: string, flags: ReadFlags & { readonly out?: string }): Promise<void> {
   if (flags.out !== undefined && (flags.output ?? 'raw') !== 'raw') {

@@ -8,12 +8,13 @@ import { decodeIncrement, incrementRequest } from './increment.ts'
 import type { Bytes, ClientDeps, Lifetime } from '../options.ts'
 import { errorOf } from '../reply-error.ts'
 import { deleteRequest, type Request, type ValueLimit } from './request.ts'
+import { decodeDelete, type DeleteResult } from './write-results.ts'
 import { type AnyTransaction, encodeRenew, encodeTxn, type TxnResult } from '../transactions/txn.ts'
 
 /** A subset of `SnapshotClient`. */
 export interface KeyWriter {
   txn(transaction: AnyTransaction): Promise<TxnResult>
-  delete(key: Bytes): Promise<void>
+  delete(key: Bytes): Promise<DeleteResult>
   increment(key: Bytes, delta?: number, options?: Pick<Lifetime, 'ttlMs'>): Promise<number>
   renew(key: KeyAt, options?: Pick<Lifetime, 'ttlMs'>): Promise<boolean>
 }
@@ -52,8 +53,8 @@ export class IdempotentWriter implements KeyWriter {
     return decode(await this.#write(request))
   }
 
-  async delete(key: Bytes): Promise<void> {
-    await this.#write(deleteRequest(key))
+  async delete(key: Bytes): Promise<DeleteResult> {
+    return decodeDelete(await this.#write(deleteRequest(key)))
   }
 
   async increment(key: Bytes, delta = 1, options?: Pick<Lifetime, 'ttlMs'>): Promise<number> {

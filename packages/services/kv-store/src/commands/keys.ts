@@ -1,6 +1,7 @@
 /** The commands that write one key. */
 import { type KvError, sameBytes } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
+import { replayLevels } from '@base-kv/range'
 import { checkKey, checkValue, EMPTY, KvCommand, type KvLimits, type Sized } from '../kv-commands.ts'
 import { putSizes, readKey, readPut } from '../request-readers.ts'
 import { toKey } from '../spans.ts'
@@ -15,6 +16,11 @@ const ONE_KEY = {
   complete: (body) => body,
 } satisfies Partial<Command>
 
+/** Copied out of the encoder's shared buffer. */
+const deleteReply = (found: boolean): Uint8Array => Uint8Array.from(v1.DeleteReply.encode({ found }).finish())
+const FOUND = deleteReply(true)
+const NOT_FOUND = deleteReply(false)
+
 export const keyCommands: readonly Command[] = [
   {
     ...ONE_KEY,
@@ -24,8 +30,12 @@ export const keyCommands: readonly Command[] = [
     check: (body, limits) => checkPut(putSizes(body), limits),
     reads: () => 0,
     apply(body, range) {
-      const { key, value } = readPut(body)
-      return write(range, toKey(key), value)
+      const { key: bytes, value } = readPut(body)
+      const key = toKey(bytes)
+      const refusal = refuseWrite(range, key)
+      if (refusal) return refusal
+      const revision = put(range, key, value)
+      return range.state.level < replayLevels.writeResults ? EMPTY : v1.PutReply.encode({ revision }).finish()
     },
   },
   {
@@ -35,8 +45,17 @@ export const keyCommands: readonly Command[] = [
     freesSpace: () => true,
     check: (body) => checkKey(v1.DeleteRequest.decode(body).key),
     reads: () => 0,
+    readKeys: onlyFirstKey,
     deletedKeys: onlyFirstKey,
-    apply: (body, range) => write(range, toKey(v1.DeleteRequest.decode(body).key), null),
+    apply(body, range) {
+      const { state, pairs } = range
+      const key = toKey(v1.DeleteRequest.decode(body).key)
+      const refusal = refuseWrite(range, key)
+      if (refusal) return refusal
+      const reply = state.level < replayLevels.writeResults ? EMPTY : pairs.get(key) ? FOUND : NOT_FOUND
+      state.delete(pairs, key, state.advance())
+      return reply
+    },
   },
   {
     ...ONE_KEY,
@@ -53,7 +72,7 @@ export const keyCommands: readonly Command[] = [
       if (refusal) return refusal
       const current = range.pairs.get(key) ?? null
       const succeeded = expect && current ? sameBytes(current, expect) : !expect && !current
-      if (succeeded) write(range, key, value)
+      if (succeeded) put(range, key, value)
       return v1.CompareAndSetReply.encode(succeeded ? { succeeded } : { current }).finish()
     },
   },
@@ -62,11 +81,9 @@ export const keyCommands: readonly Command[] = [
 const checkPut = ({ key, value }: Record<'key' | 'value', Sized>, limits: KvLimits): KvError | null =>
   checkKey(key) ?? checkValue(value, limits)
 
-function write(range: Applying, key: string, value: Uint8Array | null): Uint8Array | KvError {
-  const { state, pairs } = range
-  const refusal = refuseWrite(range, key)
-  if (refusal) return refusal
-  if (value) state.put(pairs, key, value, state.advance(), null)
-  else state.delete(pairs, key, state.advance())
-  return EMPTY
+/** @returns the key's revision */
+function put({ state, pairs }: Applying, key: string, value: Uint8Array): number {
+  const revision = state.advance()
+  state.put(pairs, key, value, revision, null)
+  return revision
 }
