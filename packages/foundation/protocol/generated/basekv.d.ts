@@ -14466,6 +14466,69 @@ export namespace basekv {
         }
 
         /**
+         * Properties of a RawTxnReply.
+         * @deprecated Use basekv.v1.RawTxnReply.$Properties instead.
+         */
+        interface IRawTxnReply extends basekv.v1.RawTxnReply.$Properties {
+        }
+
+        /** Represents a RawTxnReply. */
+        class RawTxnReply {
+
+            /**
+             * Constructs a new RawTxnReply.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.RawTxnReply.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RawTxnReply succeeded. */
+            succeeded: boolean;
+
+            /** RawTxnReply gets. */
+            gets: Uint8Array[];
+
+            /**
+             * Encodes the specified RawTxnReply message. Does not implicitly {@link basekv.v1.RawTxnReply.verify|verify} messages.
+             * @param message RawTxnReply message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.RawTxnReply.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RawTxnReply message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.RawTxnReply & basekv.v1.RawTxnReply.$Shape} RawTxnReply
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.RawTxnReply & basekv.v1.RawTxnReply.$Shape;
+        }
+
+        namespace RawTxnReply {
+
+            /** Properties of a RawTxnReply. */
+            interface $Properties {
+
+                /** RawTxnReply succeeded */
+                succeeded?: (boolean|null);
+
+                /** RawTxnReply gets */
+                gets?: (Uint8Array[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RawTxnReply. */
+            type $Shape = basekv.v1.RawTxnReply.$Properties;
+        }
+
+        /**
          * Properties of a PublishId.
          * @deprecated Use basekv.v1.PublishId.$Properties instead.
          */

@@ -49,6 +49,7 @@ export const KvQuery = {
   decision: 9,
   spanKeys: 15,
   turnQueue: 16,
+  txnGets: 23,
   // These go to a store, not to the range of a key.
   holdSnapshot: 10,
   confirmSnapshot: 11,

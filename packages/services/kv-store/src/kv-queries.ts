@@ -2,11 +2,13 @@
 import { KvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { type RangeReader, whenLoaded } from '@base-kv/range'
-import { decodeRequest, EMPTY, KvQuery } from './kv-commands.ts'
+import { decodeRequest, EMPTY, KvCommand, KvQuery } from './kv-commands.ts'
 import { get, scan } from './kv-reads.ts'
 import type { KvReplica, KvReplicaDeps } from './kv-replica.ts'
 import { wholeScanOf } from './scan-page.ts'
 import { spanKeys } from './txn/span-checks.ts'
+import { txnGets } from './txn/txn-gets.ts'
+import { decodeTxn } from './txn/txn.ts'
 
 export interface KvQueryDeps extends KvReplicaDeps {
   readonly snapshots?: {
@@ -97,6 +99,16 @@ const list: readonly Query[] = [
     kind: KvQuery.spanKeys,
     isBackground: false,
     answer: (body, state) => spanKeys(decode(v1.ScanRequest, body), state),
+  },
+  {
+    kind: KvQuery.txnGets,
+    isBackground: false,
+    answer: (body, state, replica) =>
+      txnGets(
+        decodeRequest(() => decodeTxn(KvCommand.txn, body)),
+        state,
+        replica,
+      ),
   },
   {
     kind: KvQuery.counterAges,

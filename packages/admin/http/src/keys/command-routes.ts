@@ -51,7 +51,11 @@ const write = named(
     {
       put: requestBody(
         { key, value: bytesText('The value') },
-        { ttlMs, lease: requestBody({ key, revision: integer('Its revision') }), keepTtl: flag('Keep the TTL or lease of the key, without restarting it') },
+        {
+          ttlMs,
+          lease: requestBody({ key, revision: integer('Its revision') }),
+          keepTtl: flag('Keep the TTL or lease of the key, without restarting it'),
+        },
       ),
       delete: requestBody({ key }),
       increment: requestBody({ key }, { delta, ttlMs: counterTtlMs }),

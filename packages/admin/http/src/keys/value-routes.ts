@@ -106,7 +106,8 @@ export const valueRoutes = [
     method: 'DELETE',
     path: KEY_PATH,
     operationId: 'deleteKey',
-    about: 'Delete a key. Succeeds even if it does not exist; without a condition, base-kv-found says whether it did. With `recurse`, delete a prefix and count its keys.',
+    about:
+      'Delete a key. Succeeds even if it does not exist; without a condition, base-kv-found says whether it did. With `recurse`, delete a prefix and count its keys.',
     parameters: ['key', 'recurse', 'all'],
     headers: { ...CONDITIONS, ...IDEMPOTENCY_HEADER },
     answers: named('DeleteResult', record({ deleted: integer('The number of keys that `recurse` deleted') })),

@@ -27,7 +27,8 @@ export function encodeCompareAndSet(
   checkChange(change)
   const own = lifetimeIn(change)
   const ofCall = lifetimeIn(options)
-  if (own && ofCall) throw badRequest('both the change and the options have a TTL, a lease or keepTtl', 'give one of them')
+  if (own && ofCall)
+    throw badRequest('both the change and the options have a TTL, a lease or keepTtl', 'give one of them')
   const lifetime = own ?? ofCall
   if (!lifetime) return { request: compareAndSetRequest(key, change, limit), decode: decodeCompareAndSet }
   const { expect, value } = change

@@ -58,7 +58,13 @@ export class TxWrites {
   put(key: Uint8Array, value: Uint8Array, lifetime: Lifetime = {}): void {
     const earlier = keepsTtl(lifetime) ? this.find(key) : undefined
     const op = { put: { ...(earlier ? lifetimeOf(earlier) : lifetime), key, value } }
-    this.#set({ key, op, creator: earlier && creatorOf(earlier), needsStored: false, valueAfter: () => ownBytes(value) })
+    this.#set({
+      key,
+      op,
+      creator: earlier && creatorOf(earlier),
+      needsStored: false,
+      valueAfter: () => ownBytes(value),
+    })
   }
 
   delete(key: Uint8Array): void {

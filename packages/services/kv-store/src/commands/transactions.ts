@@ -9,6 +9,7 @@ import { batches, checkKey, checkValue, EMPTY, KvCommand, type KvLimits, overLim
 import { preferringRecorded } from '../recorded-reply.ts'
 import { refuseLongRequest } from '../request-readers.ts'
 import { checkTxn, keepTtlUnavailable, refuseLevel } from '../txn/check-txn.ts'
+import { mayRunAsRead, runAsRead } from '../txn/read-only.ts'
 import { correctingTtls } from '../txn/reply-ttls.ts'
 import { applyTxn, refuseSpan } from '../txn/txn-apply.ts'
 import {
@@ -137,9 +138,11 @@ function homeOfTxn(body: Uint8Array): Uint8Array | KvError {
 
 /** First verifies the leases that the transaction names. If one ends afterwards, its keys expire as usual. */
 function executeTxn(request: GatewayRequest, reply: GatewayReply, { gateway, timers }: RequestDeps): void {
-  const { txn } = txnOf(request.body)
+  const routed = txnOf(request.body)
+  const { txn } = routed
   const answer = preferringRecorded(gateway, request, keepsAnyTtl(txn) ? explainingOldLeader(reply) : reply)
   const execute = (): void => gateway.execute(request, correctingTtls(gateway, timers, request, answer))
+  if (mayRunAsRead(gateway, request, routed)) return runAsRead(gateway, request, answer, execute)
   const leases = bothBranches(txn).flatMap(({ lease }) => lease ?? [])
   // Synchronous where possible, to keep the order of a pipeline's operations.
   if (leases.length === 0) return execute()

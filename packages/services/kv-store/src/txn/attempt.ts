@@ -178,7 +178,7 @@ export class Attempt {
     if (part.gets.length > 0) {
       const read = part.gets.filter((key) => holds(span, key))
       read.forEach((key, index) => this.#found.set(key, reply.gets[index] ?? {}))
-      const tooLarge = checkReplySize(this.#gets())
+      const tooLarge = checkReplySize(this.#gets().reduce((sum, { value }) => sum + (value?.length ?? 0), 0))
       if (tooLarge) throw tooLarge
     }
     return this.#divide(partOf(part, { start: span.end, end: END }))

@@ -87,11 +87,6 @@ export const keepTtlUnavailable = (): KvError => needsFeatureLevel('keeping a TT
 export const refuseLevel = (txn: Txn, level: number): KvError | null =>
   level < KEEP_TTL_LEVEL && keepsAnyTtl(txn) ? keepTtlUnavailable() : null
 
-export const checkReplySize = (gets: readonly v1.GetReply.$Properties[]): KvError | null =>
-  overLimit(
-    'the reply to the transaction',
-    gets.reduce((sum, { value }) => sum + (value?.length ?? 0), 0),
-    'bytes',
-    limits.txnBytesMax,
-    'transactionTooLarge',
-  )
+/** @param bytes the size of the values that it gets */
+export const checkReplySize = (bytes: number): KvError | null =>
+  overLimit('the reply to the transaction', bytes, 'bytes', limits.txnBytesMax, 'transactionTooLarge')

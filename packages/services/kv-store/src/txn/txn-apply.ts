@@ -146,10 +146,11 @@ function applyWrites(
 
 function evaluate({ pairs, state }: Applying, { txn, turn, nowMs }: Omit<Intent, 'id'>) {
   const gets: v1.GetReply.$Properties[] = []
+  let bytes = 0
   for (const key of txn.gets) {
     const entry = readEntry(pairs, key)
     gets.push(entry ? { value: entry.value, ...describeMeta(entry, ({ deadlineMs }) => deadlineMs - nowMs) } : {})
-    const tooLarge = checkReplySize(gets)
+    const tooLarge = checkReplySize((bytes += entry?.value.length ?? 0))
     if (tooLarge) return tooLarge
   }
   const counters = readContents(pairs, txn)

@@ -581,8 +581,8 @@ export const dataMutants: readonly Mutant[] = [
       {
         package: 'kv-store',
         file: 'txn/attempt.ts',
-        find: 'checkReplySize(this.#gets())',
-        replace: 'checkReplySize(reply.gets)',
+        find: 'checkReplySize(this.#gets()',
+        replace: 'checkReplySize(reply.gets',
       },
     ],
     seed: 26,
