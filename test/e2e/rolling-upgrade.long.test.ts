@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { beforeAll, describe, expect, test } from '@jest/globals'
 import type { SnapshotClient } from '@base-kv/client'
-import { SERVING_LEVEL } from '@base-kv/landscape'
+import { LATEST_LEVEL, SERVING_LEVEL } from '@base-kv/landscape'
+import { v1 } from '@base-kv/protocol'
 import { until } from '@base-kv/test-kit'
 import { fixtureCluster, unpackCluster } from '../fixtures/archive.ts'
 import { root } from '../harness/cli.ts'
@@ -13,6 +14,7 @@ import { LONG_TTL_MS, readChanges, readCursor, writeLevel2Sample } from '../harn
 import { assertBacklog, writeBacklog } from '../harness/level-5-sample.ts'
 import { buildRelease, hasRelease, PREVIOUS_RELEASE, releaseOf } from '../harness/released.ts'
 import { assertSample, writeSample } from '../harness/sample-data.ts'
+import { unaryCall } from '../harness/unary-call.ts'
 
 const TIMEOUT_MS = 600_000
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string }
@@ -25,7 +27,7 @@ let release: string
   beforeAll(async () => void (release = await buildRelease(PREVIOUS_RELEASE.commit)), TIMEOUT_MS)
 
   test(
-    'fail no call at level 5, and every feature works in each mix of nodes',
+    'fail no call at level 5 or while level 6 is enabled, and every feature works in each mix of nodes',
     async () => {
       await using nodes = await TestCluster.reserve()
       using oldClient = await startPrevious(nodes)
@@ -34,12 +36,16 @@ let release: string
       const cursor = await readCursor(client)
       await using lock = await client.lock('locks/upgrade', { ttlMs: 120_000 })
 
+      const upgraded = new Set<string>()
       const samples = await upgradeAndRollBack(nodes, oldClient, async (name, sample) => {
         await writeLevel2Sample(client, sample)
         await writeBacklog(nodes.endpoints, sample)
         await checkTransactions(client, `${sample}/new`)
         await checkTransactions(oldClient, `${sample}/old`)
         await checkSnapshotAndLargeValues(client, sample)
+        // Each node restarts twice: with this release, and then with the previous one.
+        if (!upgraded.delete(name)) upgraded.add(name)
+        await checkLevel5(client, nodes, sample, upgraded)
         // Each command accepts the answers of both releases.
         for (const checkout of [root, release]) await nodes.ok(['node', 'can-stop', name, '--wait'], { checkout })
       })
@@ -48,6 +54,20 @@ let release: string
       expect(await client.getText('a/txn/total')).toBe(`${samples.length * 2 * 2}`)
       expect(await client.txn({ checks: [lock.guard] })).toMatchObject({ succeeded: true })
       await checkLevel2Samples(nodes, { samples, cursor })
+
+      await whileCalling(oldClient, async () => {
+        for (const name of nodes.names) await restart(nodes, name, root)
+        await nodes.ok(['cluster', 'upgrade'])
+        await untilLevel(nodes, LATEST_LEVEL)
+        await checkLevel6(client)
+        await checkTransactions(oldClient, 'level 6')
+      })
+      for (const sample of samples) await assertSample(client, nodes.endpoints[0]!, sample)
+      await nodes.stop('n1')
+      const { code, stderr } = await nodes.startNode('n1', { env: allStores, checkout: release }).ended
+      expect([code, stderr]).toEqual([78, expect.stringContaining('version 7')])
+      nodes.startNode('n1', { env: allStores })
+      await nodes.ready()
     },
     TIMEOUT_MS,
   )
@@ -111,6 +131,30 @@ async function upgradeAndRollBack(
 ): Promise<string[]> {
   const versions = new Map(nodes.names.map((name) => [name, PREVIOUS_RELEASE.version]))
   const samples: string[] = []
+  await whileCalling(client, async (calls) => {
+    for (const checkout of [root, release]) {
+      for (const [index, name] of nodes.names.entries()) {
+        const callsBefore = calls()
+        await restart(nodes, name, checkout)
+        versions.set(name, checkout === root ? version : PREVIOUS_RELEASE.version)
+        const reported = JSON.parse(await nodes.ok(['version', '-o', 'json'], { inProcess: true })) as {
+          nodes: object[]
+        }
+        expect(new Set(reported.nodes)).toEqual(new Set([...versions].map(([node, its]) => ({ node, version: its }))))
+        const sample = `sample${samples.length}`
+        samples.push(sample)
+        await writeSample(nodes.kv, nodes.endpoints[index]!, sample)
+        await afterRestart(name, sample)
+        expect(calls()).toBeGreaterThan(callsBefore)
+      }
+    }
+  })
+  for (const sample of samples) await assertSample(nodes.kv, nodes.endpoints[0]!, sample)
+  return samples
+}
+
+/** Runs `work`, which can ask for the number of calls so far. Meanwhile no call of `client` may fail. */
+async function whileCalling(client: SnapshotClient, work: (calls: () => number) => Promise<void>): Promise<void> {
   const failures: string[] = []
   let calls = 0
   let isRunning = true
@@ -122,32 +166,52 @@ async function upgradeAndRollBack(
     for (; isRunning; await sleep(10)) await writeAndRead(`${++calls}`).catch((thrown) => failures.push(String(thrown)))
   })
   try {
-    for (const checkout of [root, release]) {
-      for (const [index, name] of nodes.names.entries()) {
-        const callsBefore = calls
-        await nodes.stop(name)
-        nodes.startNode(name, { env: allStores, checkout })
-        await nodes.ready()
-        await nodes.replicated()
-        versions.set(name, checkout === root ? version : PREVIOUS_RELEASE.version)
-        const reported = JSON.parse(await nodes.ok(['version', '-o', 'json'], { inProcess: true })) as {
-          nodes: object[]
-        }
-        expect(new Set(reported.nodes)).toEqual(new Set([...versions].map(([node, its]) => ({ node, version: its }))))
-        const sample = `sample${samples.length}`
-        samples.push(sample)
-        await writeSample(nodes.kv, nodes.endpoints[index]!, sample)
-        await afterRestart(name, sample)
-        expect(calls).toBeGreaterThan(callsBefore)
-      }
-    }
+    await work(() => calls)
   } finally {
     isRunning = false
     await Promise.all(callers)
   }
   expect(failures).toEqual([])
-  for (const sample of samples) await assertSample(nodes.kv, nodes.endpoints[0]!, sample)
-  return samples
+}
+
+async function restart(nodes: TestCluster, name: string, checkout: string): Promise<void> {
+  await nodes.stop(name)
+  nodes.startNode(name, { env: allStores, checkout })
+  await nodes.ready()
+  await nodes.replicated()
+}
+
+/** A put with `keepTtl` is refused, whichever release the node and the leader run. Gets in one transaction work. */
+async function checkLevel5(
+  client: SnapshotClient,
+  nodes: TestCluster,
+  name: string,
+  upgraded: ReadonlySet<string>,
+): Promise<void> {
+  const keys = [`a/kept/${name}`, `z/kept/${name}`]
+  const puts = (value: string) => keys.map((key) => ({ put: { key, value } }))
+  await client.batch(puts('old'), { ttlMs: LONG_TTL_MS })
+  const refusal = { code: 'Unimplemented', message: 'keeping a TTL needs feature level 6' }
+  await expect(client.batch(puts('new'), { keepTtl: true })).rejects.toMatchObject(refusal)
+  const key = Buffer.from(keys[0]!)
+  const txn = (endpoint: string, request: v1.TxnRequest.$Properties) =>
+    unaryCall(endpoint, '/basekv.v1.KV/Txn', v1.TxnRequest.encode(request).finish())
+  for (const [index, endpoint] of nodes.endpoints.entries()) {
+    await expect(txn(endpoint, { writes: [{ putKeepTtl: { key } }] })).rejects.toMatchObject({
+      message: expect.stringMatching(upgraded.has(nodes.names[index]!) ? /feature level 6/ : /key is empty/),
+    })
+    const { gets } = v1.TxnReply.decode(await txn(endpoint, { gets: [key] }))
+    expect(Buffer.from(gets[0]!.value!).toString()).toBe('old')
+  }
+}
+
+/** Uses keys that `checkLevel5` has written. */
+async function checkLevel6(client: SnapshotClient): Promise<void> {
+  const keys = ['a/kept/sample0', 'z/kept/sample0']
+  await client.batch(keys.map((key) => ({ put: { key, value: 'new', keepTtl: true } })))
+  for (const key of keys) expect(await client.getEntry(key)).toHaveProperty('ttlMs')
+  expect(await client.put('a/level6', '')).toEqual({ revision: (await client.getEntry('a/level6'))!.revision })
+  expect(await client.delete('a/level6')).toEqual({ found: true })
 }
 
 const untilLevel = (nodes: TestCluster, level: number): Promise<unknown> =>

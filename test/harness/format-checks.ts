@@ -106,7 +106,7 @@ const readJson = (nodes: TestCluster, path: string): unknown =>
 
 /** Every store and range is at level 5, although nobody has asked for an upgrade. */
 async function checkRaised(nodes: TestCluster): Promise<void> {
-  const status = JSON.parse(await nodes.ok(['cluster', 'upgrade', '--dry-run'], { inProcess: true }))
+  const status = JSON.parse(await nodes.ok(['cluster', 'upgrade', '--dry-run', '--level', '5'], { inProcess: true }))
   expect(status).toMatchObject({ currentLevel: 5, done: true })
   for (const service of allStores.BASE_KV_STORES.split(','))
     expect(readJson(nodes, `data/stores/${service}/identity.json`)).toMatchObject({ formatVersion: 6, level: 5 })

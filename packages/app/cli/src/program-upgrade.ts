@@ -10,5 +10,5 @@ export function upgradeCommand(slot: ExitSlot): Command {
     .action(async (flags) => {
       slot.exitCode = await (await import('./commands/upgrade.ts')).upgradeCluster(flags)
     })
-  return withExamples(upgrade, 'cluster upgrade --dry-run', 'cluster upgrade', 'cluster upgrade --level 5')
+  return withExamples(upgrade, 'cluster upgrade --dry-run', 'cluster upgrade', 'cluster upgrade --level 6')
 }
