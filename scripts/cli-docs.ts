@@ -169,7 +169,7 @@ slash, \`--prefix test\` also deletes \`test2/\`. To see the keys first, run \`s
 
 ### import
 
-\`import\` reads the output of \`export\`, the exports of etcd and Consul, CSV, \`.env\` files and JSON objects. See
+\`import\` reads the output of \`export\`, the exports of etcd and Consul, CSV, \`.env\` files, and JSON objects and records. See
 [Import data](import.md).
 
 ### completion

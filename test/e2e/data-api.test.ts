@@ -229,7 +229,7 @@ describe('CLI', () => {
 
   test('import names the line that it refuses, and writes nothing from that file', async () => {
     const path = join(cluster.folder, 'bad.jsonl')
-    await writeFile(path, `${'{"key":"import/a","value":""}\n'.repeat(2000)}\n{"key":"import/b","value":1}`)
+    await writeFile(path, `${'{"key":"import/a","value":""}\n'.repeat(2000)}\n{"key":"import/b","value":null}`)
     expect(await cluster.run(['import', path], inProcess)).toMatchObject({
       code: 2,
       stderr: expect.stringContaining('line 2002: "value"'),
@@ -240,7 +240,7 @@ describe('CLI', () => {
   test.each([
     [JSON.stringify({ key: 'import/b', value: 'v'.repeat(2 ** 20 + 1) }), /line 2: .*1048577.*imported 0 keys/],
     ['{"key":"import/b"}', /line 2: "value" is missing/],
-    ['{"key":"import/b","value":5}', /line 2: "value" is not a string.*put it in quotes/],
+    ['{"key":true,"value":""}', /line 2: "key" is not a string.*put it in quotes/],
     ['{"key":"import/b","value":"","lease":{"key":"a","revision":1}}', /line 2: a lease cannot be imported/],
     ['[]', /line 2: not a JSON object/],
   ])('import writes nothing from a file with an invalid second line (%#)', async (line, reason) => {
@@ -288,6 +288,25 @@ describe('CLI', () => {
       { key: 'moved/csv', value: '1,50 €' },
       { key: 'moved/env', value: 'a b' },
       { key: 'moved/etcd', value: 'hex:00ff' },
+    ])
+  })
+
+  test('import stores records under a prefix, and the last of several with one key on request', async () => {
+    const path = join(cluster.folder, 'people.json')
+    // The first and the last record are written in different chunks.
+    const records = Array.from({ length: 2_000 }, (_, at) => `{"id": ${at % 2}, "version": ${at}.0}`)
+    await writeFile(path, `[${records.join(',\n')}]`)
+    const command = ['import', path, '--key-field', 'id', '--prefix', 'people/']
+    expect(await cluster.run(command, inProcess)).toMatchObject({
+      code: 2,
+      stderr: expect.stringMatching(/line 3, item 3: the key "people\/0" .* line 1, item 1.*--last-wins/),
+    })
+    expect((await cluster.run([...command, '--last-wins', '--if-absent'], inProcess)).code).toBe(2)
+    expect(await client.count({ prefix: 'people/' })).toBe(0)
+    await cluster.ok([...command, '--last-wins'], inProcess)
+    expect(jsonLines(await cluster.ok(['export', '--prefix', 'people/'], inProcess))).toEqual([
+      { key: 'people/0', value: '{"id":0,"version":1998.0}' },
+      { key: 'people/1', value: '{"id":1,"version":1999.0}' },
     ])
   })
 

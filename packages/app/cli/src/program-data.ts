@@ -174,11 +174,21 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
 
   const importKeys = command('import', 'Write keys from an export, CSV, .env or JSON file; overwrites existing keys')
     .argument('[file]', 'an export, or a .csv, .tsv, .env or .json file, needs no --from; - for standard input', '-')
+    .option('--prefix <text>', 'put this before every key, such as user/')
     .option('--if-absent', 'leave existing keys as they are')
+    .addOption(
+      new Option('--last-wins', 'if the input gives a key several values, store the last one').conflicts('ifAbsent'),
+    )
+    .addOption(
+      new Option(
+        '--key-field <name>',
+        'JSON, CSV: store each whole record or row as JSON, under the key in this field',
+      ).conflicts(['keyColumn', 'valueColumn', 'nested']),
+    )
     .addOption(
       new Option(
         '--from <format>',
-        'the format; json is one object of keys and values, and jsonl is what export writes',
+        'the format; without --key-field, json is one object of keys and values, and jsonl is what export writes',
       ).choices(['csv', 'env', 'json', 'jsonl', 'etcd', 'consul']),
     )
     .option('--encoding <name>', 'for text that is not UTF-8, such as windows-1252 or utf-16')
@@ -198,6 +208,7 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
   withExamples(
     importKeys,
     'import users.jsonl',
+    'import users.json --key-field id --prefix user/',
     'import etcd.json --leased skip',
     'import prices.csv --key-column sku --value-column price',
     'import .env',

@@ -296,6 +296,100 @@ describe('CSV', () => {
   ])
 })
 
+describe('a value that is not a string', () => {
+  const LINES = '{"key":"a","value":{"n": 1.10, "s":"hex:00"}}\n{"key":12345678901234567890,"value":[1E400,true]}'
+  const STORED = ['a={"n":1.10,"s":"hex:00"}', '12345678901234567890=[1E400,true]']
+  accepts({}, [
+    [LINES, STORED],
+    [LINES, STORED, { fileName: 'a.json' }],
+    ['[{"value":-0,"key":"a","ttlMs":5000},{"key":"b","value":false}]', ['a=-0@5000', 'b=false']],
+    ['{"key":"a","value":{"b":1}}', ['key=a', 'value/b=1'], { fileName: 'a.json', nested: 'flatten' }],
+  ])
+  refuses({ fileName: 'a.jsonl' } as Flags, [['{"key":"a","value":null}', /line 1: "value" is null/]])
+})
+
+describe('JSON records', () => {
+  const ADA = '{"id":12345678901234567890,"price":1.10,"tags":["ü",null],"__proto__":{}}'
+  const BOB = '{"id":"hex:62","ttlMs":5000}'
+  const STORED = [`12345678901234567890=${ADA}`, `hex:62=${BOB}`]
+  accepts({ keyField: 'id' }, [
+    ['[]', []],
+    [`[${ADA},${BOB}]`, STORED],
+    [`\ufeff[\r\n  ${ADA.replaceAll(',', ',\r\n    ')},\r\n  ${BOB}\r\n]`, STORED, { fileName: 'a.json' }],
+    [`${ADA}\n\n${BOB}\n`, STORED, { fileName: 'a.json' }],
+    [`${ADA}\n${BOB}`, STORED, { from: 'json' }],
+    ['{"id":1.0}', ['1.0={"id":1.0}']],
+    ['{"key":"a","flags":0,"value":"MQ=="}', ['a={"key":"a","flags":0,"value":"MQ=="}'], { keyField: 'key' }],
+    ['{"_id":{"$oid":"a"}}', ['a={"_id":{"$oid":"a"}}'], { keyField: '_id.$oid' }],
+    ['{"a":{"b":1},"a.b":2}', ['2={"a":{"b":1},"a.b":2}'], { keyField: 'a.b' }],
+  ])
+  refuses({ keyField: 'id' }, [
+    [`[${ADA},\n{"ID":1,"name":""}]`, /line 2, item 2: .*no field "id".*--key-field.*"ID", "name"/],
+    [`${ADA}\n{"id":null}`, /line 2: the field "id" is not a string or a number/],
+    ['{"id":{"$oid":"a"}}', /--key-field.*"id.\$oid"/],
+    ['{"id":1}', /no field "id.rawJSON"/, { keyField: 'id.rawJSON' }],
+    ['{"id":1}', /no field "constructor"/, { keyField: 'constructor' }],
+    ['{"id":""}', /the key is empty/, { prefix: 'user/' }],
+    ['{"id":1,"id":2}', /appears twice/],
+    [`{"total":1,"users":[${ADA}]}`, /in the array "users"/],
+    [`[${ADA},1]`, /item 2: not a JSON object/],
+    ['{"id":1}\n{"id":"1"}', /line 2: the key "1" has another value on line 1.*--last-wins/],
+    ['id,name\n1,Ada', /--from csv/],
+    ['A=1', /--key-field does not apply to the env format/, { fileName: '.env' }],
+  ])
+  describe('without --key-field', () => {
+    for (const fileName of ['a.json', 'a.jsonl']) {
+      const contents = [`[${ADA}]`, `${ADA}\n${BOB}`, `${BOB}\n${BOB}`]
+      refuses(
+        {},
+        contents.map((content) => [content, /--key-field/, { fileName }]),
+      )
+    }
+  })
+
+  test('a record that is nested too deeply is named', async () => {
+    const record = `{"id":1,"a":${'['.repeat(100_000)}${']'.repeat(100_000)}}`
+    await expect(read(record, { keyField: 'id' })).rejects.toThrow(/^line 1: .*nested too deeply/)
+  })
+})
+
+describe('CSV rows as JSON', () => {
+  accepts({ from: 'csv', keyField: 'id' }, [
+    [
+      'Name,ID,2024\n"A, ""B""",007,1.10\nC,8,',
+      ['007={"Name":"A, \\"B\\"","ID":"007","2024":"1.10"}', '8={"Name":"C","ID":"8","2024":""}'],
+    ],
+    ['People;;\r\nid;value;ttlMs;\r\n1;a,b;5;\r\n', ['1={"id":"1","value":"a,b","ttlMs":"5"}', /a title/]],
+    ['id, name\n1, Ada', ['1={"id":"1","name":"Ada"}']],
+    [',id,name\n0,1,Ada', ['1={"id":"1","name":"Ada"}', /column 1 has no name/]],
+    ['ID,id\na,b', ['b={"ID":"a","id":"b"}']],
+    ['2,1\na,b', ['b={"2":"a","1":"b"}'], { keyField: '1' }],
+  ])
+  refuses({ from: 'csv', keyField: 'id' }, [
+    ['sku,name\n1,Ada', /line 1: there is no column "id".*--key-field one of "sku", "name"/],
+    ['id,a,a\n1,2,3', /two columns are named "a"/],
+    ['id,a,b\n1,2', /line 2: .*too few cells/],
+    ['id,a,b\n1,2,5,', /line 2: the row has 4 cells/],
+    ['id,a\n1,2\n1,3', /line 3: .*on line 2.*--last-wins/],
+    ['| id | a |\n|---|---|\n| 1 | 2 |', /Markdown/],
+    ['1,Ada', /needs a header/, { header: 'none' }],
+    ['id,a,b\n1,2,3', /--key-field/, { keyField: undefined, keyColumn: 'id' } as never],
+  ])
+})
+
+describe('the options of every format', () => {
+  accepts({}, [
+    ['A=1', ['app/A=1'], { from: 'env', prefix: 'app/' }],
+    ['{"key":"hex:62","value":"x"}', ['ab=x'], { prefix: 'hex:61' }],
+    ['A=1', ['hex:61A=1'], { from: 'env', prefix: 'hex:61', literal: true }],
+    ['A=1\nA=2', ['A=1', 'A=2'], { from: 'env', lastWins: true }],
+  ])
+
+  test('the prefix counts towards the size of a key', async () => {
+    await expect(read('A=1', { from: 'env', prefix: 'x'.repeat(16_384) })).rejects.toThrow(/line 1: the key has more/)
+  })
+})
+
 test('any text survives CSV and JSON', async () => {
   const text = fc.string({ unit: fc.constantFrom(...Array.from('a,;\t"\\\r\n {}[]:ü😀')) })
   const property = fc.property(fc.array(text), fc.constantFrom(',', ';', '\t'), async (values, delimiter) => {

@@ -1,7 +1,7 @@
 /** Finds the delimiter, the header and the columns of a CSV file from its first rows. */
 import { KvError } from '@base-kv/base'
 import { csvRows, type Dialect, DialectError, isFilled, type Row } from './csv-rows.ts'
-import { type Input, invalid, quoted, type ReadFlags, type Warn } from './record.ts'
+import { type Input, invalid, KEY_FIELD_HINT, quoted, quotedList, type ReadFlags, type Warn } from './record.ts'
 
 const DELIMITERS = [',', ';', '\t', '|']
 const SAMPLE_ROWS = 50
@@ -16,13 +16,14 @@ export interface Layout extends Dialect {
   /** The number of columns. Their indexes, below, start at 0. */
   readonly width: number
   readonly key: number
-  readonly value: number
+  /** Undefined if the whole row is the value. */
+  readonly value: number | undefined
   readonly ttlMs: number | undefined
 }
 
 interface Sample extends Dialect {
   readonly rows: readonly Row[]
-  /** The first row that has the names of the key and value columns. */
+  /** The first row that has the names of the key and value columns, or that of the key field. */
   readonly named: Row | undefined
   /** What ended the sample early. */
   readonly fault: DialectError | undefined
@@ -46,13 +47,17 @@ export async function findLayout(input: Input, flags: ReadFlags, warn: Warn): Pr
   if (!first) return undefined
   let header = flags.header === 'none' ? undefined : first
   if (flags.header === undefined) header = findHeader(sample, first, flags, warn)
+  const columns =
+    flags.keyField === undefined
+      ? findColumns(header ?? first, header ? namesOf(header) : [], flags, warn)
+      : findFields(header, flags.keyField)
   return {
     delimiter: sample.delimiter,
     // A header such as "key, value" shows that the author pads the cells.
     trim: sample.trim || (header?.cells.slice(1).every((cell) => cell.startsWith(' ')) ?? false),
     header,
     firstLine: header ? header.line + 1 : first.line,
-    ...findColumns(header ?? first, header ? namesOf(header) : [], flags, warn),
+    ...columns,
   }
 }
 
@@ -121,7 +126,11 @@ async function takeSample(input: Input, dialect: Dialect, fromLine: number, flag
   }
   const has = (row: Row, column: string | undefined, usual: string[]): boolean =>
     (isName(column) ? [normalise(column)] : usual).some((name) => namesOf(row).includes(name))
-  const named = rows.find((row) => has(row, flags.keyColumn, ['key', 'name']) && has(row, flags.valueColumn, ['value']))
+  const named = rows.find((row) =>
+    flags.keyField === undefined
+      ? has(row, flags.keyColumn, ['key', 'name']) && has(row, flags.valueColumn, ['value'])
+      : namesOf(row).includes(normalise(flags.keyField)),
+  )
   return { ...dialect, rows, named, fault }
 }
 
@@ -129,7 +138,7 @@ function findHeader({ rows, named }: Sample, first: Row, flags: ReadFlags, warn:
   const isTitle = ({ cells }: Row): boolean => cells.filter(isFilled).length < 2
   const shown = ({ cells }: Row): string => `the row that starts with ${quoted(cells.find(isFilled) ?? '')}`
   const header = named ?? rows.find((row) => !isTitle(row)) ?? first
-  if (!named && ![flags.keyColumn, flags.valueColumn].some(isName)) {
+  if (!named && flags.keyField === undefined && ![flags.keyColumn, flags.valueColumn].some(isName)) {
     if (!namesColumn(header, 'key', 'value')) {
       // Either guess could swap the keys and the values.
       if (namesColumn(header, 'value', 'key'))
@@ -151,7 +160,7 @@ function findHeader({ rows, named }: Sample, first: Row, flags: ReadFlags, warn:
       throw invalid(
         `line ${row.line}`,
         'this row is above the header, but could be data',
-        `add --header ${header.line} if line ${header.line} names the columns, or --header none if there is no header`,
+        `add --header ${header.line} if line ${header.line} names the columns${flags.keyField === undefined ? ', or --header none if there is no header' : ''}`,
       )
     }
     warn(`line ${row.line}`, 'a title above the header is skipped')
@@ -175,7 +184,7 @@ function findColumns(row: Row, names: readonly string[], flags: ReadFlags, warn:
     names.length > 0
       ? `, by number or from ${row.cells.filter(isFilled).map(quoted).join(', ')}`
       : ', by their names in the header, or by number if there is none'
-  const hint = `choose the columns with --key-column and --value-column${listed}`
+  const hint = `choose the columns with --key-column and --value-column${listed}; or ${KEY_FIELD_HINT}`
   const indexOf = (name: string): number | undefined => {
     if (names.indexOf(name) !== names.lastIndexOf(name)) throw invalid(place, `two columns are named "${name}"`, hint)
     return names.includes(name) ? names.indexOf(name) : undefined
@@ -200,6 +209,26 @@ function findColumns(row: Row, names: readonly string[], flags: ReadFlags, warn:
   const unused = row.cells.filter((_, at) => names[at] && ![key, value, ttlMs].includes(at))
   if (unused.length > 0) warn(place, `these columns are not imported: ${unused.map(quoted).join(', ')}`)
   return { width, key, value, ttlMs }
+}
+
+/** The columns of a table whose rows are stored whole. */
+function findFields(header: Row | undefined, keyField: string) {
+  if (!header) {
+    throw new KvError('BadRequest', '--key-field needs a header, which names the fields', {
+      hint: 'add a header to the file, or choose columns by number with --key-column and --value-column',
+    })
+  }
+  const place = `line ${header.line}`
+  const fields = header.cells.map((cell) => cell.trim())
+  const seen = new Set<string>()
+  for (const field of fields.filter(isFilled)) {
+    if (seen.has(field)) throw invalid(place, `two columns are named ${quoted(field)}`, 'rename one of them')
+    seen.add(field)
+  }
+  const key = seen.has(keyField) ? fields.indexOf(keyField) : namesOf(header).indexOf(normalise(keyField))
+  if (key < 0)
+    throw invalid(place, `there is no column ${quoted(keyField)}`, `give --key-field one of ${quotedList([...seen])}`)
+  return { width: fields.findLastIndex(isFilled) + 1, key, value: undefined, ttlMs: undefined }
 }
 
 const isName = (column: string | undefined): column is string => column !== undefined && !/^\d+$/.test(column)

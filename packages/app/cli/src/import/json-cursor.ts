@@ -5,11 +5,11 @@ import { atPlace, type Input, invalid, quoted, RECORD_CHARS_MAX } from './record
 const PLAIN_CHARS = /[^"\\\n]+/y
 const SYNTAX_HINT = 'correct the JSON, or export the file again if it was cut off'
 /**
- * A value with more commas and opening brackets is no entry of an export, so it could only be stored as it is written. One
+ * A value with more commas and opening brackets is no entry of an export, so it could only be stored as JSON. One
  * that is too long for that is refused unparsed, because its parts would take many times the memory of its text.
  */
 const ENTRY_PARTS_MAX = 100
-const TOO_LONG_HINT = `a value can have ${limits.valueBytesCeiling} bytes; to store the members of a large object, use --from json --nested flatten`
+const TOO_LONG_HINT = `a value can have ${limits.valueBytesCeiling} bytes; to store the members of a large object, use --from json --nested flatten, and to store the records of an array in it, import only that array with --key-field`
 
 export type JsonObject = Readonly<Record<string, unknown>>
 
@@ -64,7 +64,7 @@ export class JsonCursor {
     throw invalid(place, `not a JSON object, because it ${next ? `starts with ${quoted(next)}` : 'is empty'}`, hint)
   }
 
-  async object(place: string, hint: string): Promise<JsonObject> {
+  async object(place: string, hint: string): Promise<{ json: JsonObject; text: string }> {
     await this.requireObject(place, hint)
     const { json, text } = await this.value(place)
     try {
@@ -72,7 +72,7 @@ export class JsonCursor {
     } catch (cause) {
       throw atPlace(place, cause)
     }
-    return json as JsonObject
+    return { json: json as JsonObject, text }
   }
 
   /** Yields the place of each item of an array. The caller reads the item. */

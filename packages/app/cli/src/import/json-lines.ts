@@ -1,8 +1,9 @@
 /** The format of `export`, and the array that `scan -o json` prints. */
 import { isUtf8 } from 'node:buffer'
 import { bytesField } from '../commands/key-flags.ts'
+import { parseExact, scalarText } from './exact-json.ts'
 import { JsonCursor } from './json-cursor.ts'
-import { atPlace, decodeBase64, invalid, quoted, type Reader, ttlField } from './record.ts'
+import { atPlace, decodeBase64, invalid, KEY_FIELD_HINT, quoted, type Reader, ttlField } from './record.ts'
 
 const SHAPE = 'write one object per line, or one array of them, such as {"key":"a","value":"1"}'
 const OTHER_FORMATS = `${SHAPE}; for another format, add --from csv, --from env or --from json (one object of keys and values)`
@@ -17,10 +18,14 @@ export const readJsonLines: Reader = async function* (input, flags, warn) {
   const isArray = (await cursor.peek()) === '['
   let firstValuePlace: string | undefined
   for await (const place of cursor.records()) {
+    const { json, text } = await cursor.object(place, hint)
     // `scan --metadata` adds `revision` and `lease`. The cluster assigns new revisions.
-    const { key, value, ttlMs, expiresAt, revision, lease, ...others } = await cursor.object(place, hint)
+    const { key, value, ttlMs, expiresAt, revision, lease, ...others } = json
     const [unknown] = Object.keys(others)
-    if (unknown !== undefined) throw invalid(place, `unknown field ${quoted(unknown)}`, foreignHint(others) ?? hint)
+    if (unknown !== undefined)
+      throw invalid(place, `unknown field ${quoted(unknown)}`, foreignHint(others) ?? `${KEY_FIELD_HINT}, or ${hint}`)
+    if (value === null) throw invalid(place, '"value" is null', 'write "" for an empty value, or "null" for that text')
+    const exact = typeof key === 'string' && typeof value === 'string' ? json : parseExact(place, text)
     if (lease != null)
       throw invalid(place, 'a lease cannot be imported', 'use `base-kv export`, which converts it to a TTL')
     const bytes = (field: unknown, name: string): Uint8Array => {
@@ -32,8 +37,8 @@ export const readJsonLines: Reader = async function* (input, flags, warn) {
     }
     yield {
       place,
-      key: bytes(key, 'key'),
-      value: bytes(value, 'value'),
+      key: bytes(scalarText(exact.key) ?? key, 'key'),
+      value: bytes(typeof value === 'string' ? value : JSON.stringify(exact.value), 'value'),
       ttlMs: ttlField(place, ttlMs),
       expiresAtMs: deadlineField(place, expiresAt),
     }

@@ -1,10 +1,9 @@
 /** One JSON object, whose members are the keys and values. */
 import { JsonCursor } from './json-cursor.ts'
-import { type ImportRecord, invalid, quoted, type Reader, type ReadFlags, textBytes } from './record.ts'
+import { type ImportRecord, invalid, KEY_FIELD_HINT, quoted, type Reader, type ReadFlags, textBytes } from './record.ts'
 
 const DEPTH_MAX = 100
-const HINT =
-  'the json format is one object, such as {"a":"1","b":"2"}; for an export, use --from jsonl, --from etcd or --from consul'
+const HINT = `the json format is one object, such as {"a":"1","b":"2"}; ${KEY_FIELD_HINT}; for an export, use --from jsonl, --from etcd or --from consul`
 
 export const readJsonObject: Reader = async function* (input, { nested }) {
   const cursor = new JsonCursor(input)
@@ -43,9 +42,10 @@ const record = (place: string, path: readonly string[], value: string): ImportRe
 })
 
 function notText(place: string, name: string, json: object | null): Error {
-  const subject = `the value of ${quoted(name)} is`
   const hint = 'add --nested json to store it as JSON text'
-  if (json === null) return invalid(place, `${subject} null`, `write "" for an empty value, or ${hint}`)
-  if (Array.isArray(json)) return invalid(place, `${subject} an array`, hint)
-  return invalid(place, `${subject} an object`, `${hint}, or --nested flatten to store each member under its own key`)
+  const refusal = (kind: string, advice: string): Error =>
+    invalid(place, `the value of ${quoted(name)} is ${kind}`, `${advice}; for a file of records, ${KEY_FIELD_HINT}`)
+  if (json === null) return refusal('null', `write "" for an empty value, or ${hint}`)
+  if (Array.isArray(json)) return refusal('an array', hint)
+  return refusal('an object', `${hint}, or --nested flatten to store each member under its own key`)
 }

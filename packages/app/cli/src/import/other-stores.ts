@@ -57,7 +57,7 @@ async function* etcdResponse(
       continue
     }
     for await (const place of cursor.items()) {
-      const fields = await cursor.object(place, ETCD_HINT)
+      const { json: fields } = await cursor.object(place, ETCD_HINT)
       refuseUnknown(place, Object.keys(fields), ETCD_KEY_FIELDS, ETCD_HINT)
       const key = base64Field(place, 'key', fields.key, ETCD_HINT)
       const value = base64Field(place, 'value', fields.value ?? '', ETCD_HINT)
@@ -85,7 +85,7 @@ export const readConsul: Reader = async function* (input, _flags, warn) {
   if ((await cursor.peek()) === '') throw invalid(cursor.place, 'not a Consul export', CONSUL_HINT)
   let firstScope: string | undefined
   for await (const place of cursor.records()) {
-    const fields = await cursor.object(place, CONSUL_HINT)
+    const { json: fields } = await cursor.object(place, CONSUL_HINT)
     refuseUnknown(place, Object.keys(fields), CONSUL_FIELDS, CONSUL_HINT)
     const { key, value, flags, partition = 'default', namespace = 'default' } = fields
     if (typeof key !== 'string') throw invalid(place, '"key" is missing or not a string', CONSUL_HINT)

@@ -16,12 +16,13 @@ const OWN_FIELDS = ['key', 'value', 'ttlMs', 'expiresAt', 'revision', 'lease']
 const EXPORT_FIELDS = new Set([...OWN_FIELDS, ...CONSUL_FIELDS, ...ETCD_FIELDS])
 
 /** An export is recognised by its content, because all three kinds are usually saved as `.json`. Any other file goes by its name. */
-export async function recognise(input: Input): Promise<Found> {
+export async function recognise(input: Input, { keyField, nested }: ReadFlags): Promise<Found> {
   const named = FILE_NAMES.find(([pattern]) => pattern.test(input.fileName ?? ''))?.[1]
+  if (keyField !== undefined) return named ?? { format: 'jsonl' }
   const cursor = new JsonCursor(input)
   try {
     const isObject = (await cursor.peek()) === '{'
-    const format = await exportFormat(cursor)
+    const format = await exportFormat(cursor, nested)
     if (format) return { format }
     return named && (named.format !== 'json' || isObject) ? named : { format: 'jsonl' }
   } catch (thrown) {
@@ -34,7 +35,7 @@ export async function recognise(input: Input): Promise<Found> {
 }
 
 /** Tells the exports of etcd, Consul and base-kv apart by the fields of the first object. */
-async function exportFormat(cursor: JsonCursor): Promise<Format | undefined> {
+async function exportFormat(cursor: JsonCursor, nested: ReadFlags['nested']): Promise<Format | undefined> {
   await cursor.records().next()
   if ((await cursor.peek()) !== '{') return undefined
   const names = new Set<string>()
@@ -43,8 +44,11 @@ async function exportFormat(cursor: JsonCursor): Promise<Format | undefined> {
     if (name === 'kvs' && next === '[') return 'etcd'
     // A single entry of etcd holds base64. The reader of exports refuses it, and says why.
     if (['create_revision', 'mod_revision'].includes(name)) return 'jsonl'
-    // Only etcd's header is nested, and a nested value of another format could be of any size.
-    if (!EXPORT_FIELDS.has(name) || (name !== 'header' && (next === '{' || next === '['))) return undefined
+    const isNested = next === '{' || next === '['
+    // Without --nested, the json format would refuse this object.
+    if (name === 'value' && isNested && names.has('key') && !nested) return 'jsonl'
+    // Any other nested value, apart from etcd's header, could be of any size.
+    if (!EXPORT_FIELDS.has(name) || (name !== 'header' && isNested)) return undefined
     names.add(name)
     const { text } = await cursor.value(cursor.place)
     if (name === 'header' && next === '{' && /"(?:cluster_id|revision)"/.test(text)) return 'etcd'

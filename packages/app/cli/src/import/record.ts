@@ -5,11 +5,18 @@ import type { LiteralFlag } from '../commands/key-flags.ts'
 /** A JSON escape takes six characters per byte. */
 export const RECORD_CHARS_MAX = 6 * (limits.keyBytesMax + limits.valueBytesCeiling) + 1024
 
+const LISTED_NAMES_MAX = 20
+
+export const KEY_FIELD_HINT = 'add --key-field NAME to store each whole record as JSON under the key in that field'
+
 export type Format = 'jsonl' | 'etcd' | 'consul' | 'csv' | 'env' | 'json'
 
 export interface ReadFlags extends LiteralFlag {
   readonly from?: Format
   readonly encoding?: string
+  readonly prefix?: string
+  readonly lastWins?: boolean
+  readonly keyField?: string
   readonly delimiter?: string
   readonly header?: string
   readonly keyColumn?: string
@@ -54,6 +61,9 @@ export function atPlace(place: string, cause: unknown): KvError {
 }
 
 export const quoted = (text: string): string => JSON.stringify(text.length > 60 ? `${text.slice(0, 60)}…` : text)
+
+export const quotedList = (names: readonly string[]): string =>
+  `${names.slice(0, LISTED_NAMES_MAX).map(quoted).join(', ')}${names.length > LISTED_NAMES_MAX ? ', …' : ''}`
 
 export const countLineBreaks = (text: string): number => text.match(/\r\n?|\n/g)?.length ?? 0
 

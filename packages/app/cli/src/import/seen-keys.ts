@@ -26,7 +26,11 @@ export class SeenKeys {
     const slot = this.#slotOf(id)
     if (this.#keys[slot] === id) return this.#contents[slot] === content
     if (++this.#size > KEYS_MAX)
-      throw invalid(place, `the file has more than ${KEYS_MAX} keys`, 'split it, or convert it to JSON Lines')
+      throw invalid(
+        place,
+        `more than ${KEYS_MAX} keys cannot be checked for duplicates`,
+        'add --last-wins, or split the file',
+      )
     this.#keys[slot] = id
     this.#contents[slot] = content
     // In a table that is at most half full, a search ends after a few slots.

@@ -1,7 +1,9 @@
 /** Chooses the reader for the input of `import`, and applies the checks that all formats share. */
 import { KvError, limits } from '@base-kv/base'
+import { bytesOf } from '../commands/key-flags.ts'
 import { readCsv } from './csv.ts'
 import { readEnv } from './env.ts'
+import { readJsonDocuments } from './json-documents.ts'
 import { readJsonLines } from './json-lines.ts'
 import { readJsonObject } from './json-object.ts'
 import { readConsul, readEtcd } from './other-stores.ts'
@@ -28,6 +30,12 @@ const READERS: Record<Format, Reader> = {
   csv: readCsv,
   env: readEnv,
   json: readJsonObject,
+}
+/** The readers for `--key-field`. */
+const DOCUMENT_READERS: Partial<Record<Format, Reader>> = {
+  jsonl: readJsonDocuments,
+  json: readJsonDocuments,
+  csv: readCsv,
 }
 /** People edit these files, so a second value for a key is probably a mistake. In an export, it is the newer value. */
 const EDITED: readonly Format[] = ['csv', 'env', 'json']
@@ -64,7 +72,7 @@ export async function openSource(
   given: ReadFlags,
   onLateWarning: (warning: string) => void,
 ): Promise<Source> {
-  const { format, ...implied } = given.from ? { format: given.from } : await recognise(input)
+  const { format, ...implied } = given.from ? { format: given.from } : await recognise(input, given)
   const flags: ReadFlags = { ...implied, ...given }
   for (const [name, flag, owner] of FORMAT_FLAGS) {
     if (flags[name] === undefined || owner === format) continue
@@ -72,28 +80,40 @@ export async function openSource(
       hint: `remove it, or use --from ${owner}`,
     })
   }
-  const summary = input.fileName !== undefined || format !== 'jsonl' ? await checkAll(input, format, flags) : undefined
+  const hasDocuments = flags.keyField !== undefined
+  const reader = (hasDocuments ? DOCUMENT_READERS : READERS)[format]
+  if (!reader) {
+    throw new KvError('BadRequest', `--key-field does not apply to the ${format} format`, {
+      hint: 'remove it, or use --from json or --from csv',
+    })
+  }
+  const prefix = bytesOf(flags.prefix ?? '', flags)
+  const read: Read = (warn) => withPrefix(prefix, reader(input, flags, warn))
+  const isStreamed = input.fileName === undefined && format === 'jsonl' && !hasDocuments
+  const refusesDuplicates = !flags.lastWins && (hasDocuments || EDITED.includes(format))
+  const summary = isStreamed ? undefined : await checkAll(read, refusesDuplicates ? new SeenKeys() : undefined)
   input.stopKeeping()
   const warn: Warn = summary ? () => {} : (place, message) => onLateWarning(`${place}: ${message}`)
-  return { summary, chunks: inChunks(READERS[format](input, flags, warn)) }
+  return { summary, chunks: inChunks(read(warn)) }
 }
 
-async function checkAll(input: Input, format: Format, flags: ReadFlags): Promise<Summary> {
+/** Reads the input from its beginning. */
+type Read = (warn: Warn) => AsyncIterable<ImportRecord>
+
+async function checkAll(read: Read, seen: SeenKeys | undefined): Promise<Summary> {
   const warnings = new Map<string, { place: string; more: number }>()
   const warn: Warn = (place, message) => {
     const earlier = warnings.get(message)
     if (earlier) earlier.more++
     else warnings.set(message, { place, more: 0 })
   }
-  const seen = EDITED.includes(format) ? new SeenKeys() : undefined
   let count = 0
   let largest: ImportRecord | undefined
-  for await (const record of READERS[format](input, flags, warn)) {
-    checkSizes(record)
+  for await (const record of read(warn)) {
     if (seen && !seen.add(record))
       await refuseConflict(
         record,
-        READERS[format](input, flags, () => {}),
+        read(() => {}),
       )
     count++
     if (!largest || record.value.length > largest.value.length) largest = record
@@ -113,23 +133,31 @@ async function refuseConflict({ place, key, ttlMs }: ImportRecord, all: AsyncIte
     if (Buffer.compare(earlier.key, key) !== 0) continue
     const difference = earlier.ttlMs === ttlMs ? 'value' : 'TTL'
     const name = quoted(Buffer.from(key).toString())
-    throw invalid(place, `the key ${name} has another ${difference} on ${earlier.place}`, 'remove one of the two')
+    throw invalid(
+      place,
+      `the key ${name} has another ${difference} on ${earlier.place}`,
+      'remove one of the two, or add --last-wins',
+    )
   }
 }
 
-function checkSizes({ place, key, value }: ImportRecord): void {
-  if (key.length === 0) throw invalid(place, 'the key is empty', 'add a key, or remove the entry')
-  if (key.length > limits.keyBytesMax)
-    throw invalid(place, `the key has more than ${limits.keyBytesMax} bytes`, 'shorten it')
-  if (value.length > limits.valueBytesCeiling)
-    throw invalid(place, `the value has more than ${limits.valueBytesCeiling} bytes`, 'divide it among several keys')
+/** Also checks the sizes, because a key must not be empty without the prefix, nor too long with it. */
+async function* withPrefix(prefix: Uint8Array, records: AsyncIterable<ImportRecord>): AsyncGenerator<ImportRecord> {
+  for await (const record of records) {
+    const { place, key, value } = record
+    if (key.length === 0) throw invalid(place, 'the key is empty', 'add a key, or remove the entry')
+    if (prefix.length + key.length > limits.keyBytesMax)
+      throw invalid(place, `the key has more than ${limits.keyBytesMax} bytes`, 'shorten it')
+    if (value.length > limits.valueBytesCeiling)
+      throw invalid(place, `the value has more than ${limits.valueBytesCeiling} bytes`, 'divide it among several keys')
+    yield prefix.length === 0 ? record : { ...record, key: Buffer.concat([prefix, key]) }
+  }
 }
 
 async function* inChunks(records: AsyncIterable<ImportRecord>): AsyncGenerator<ImportRecord[]> {
   let chunk: ImportRecord[] = []
   let bytes = 0
   for await (const record of records) {
-    checkSizes(record)
     chunk.push(record)
     bytes += record.key.length + record.value.length
     if (chunk.length < CHUNK_KEYS && bytes < CHUNK_BYTES) continue
