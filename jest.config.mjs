@@ -40,6 +40,7 @@ const concurrent = [
   'mixed-brokers',
   'mqtt-clients',
   'mqtt-persistence',
+  'python-example',
   'mqtt-released-broker',
   'mqtt-walk-through',
   'package',

@@ -115,6 +115,7 @@ export const longFilesInCi: readonly string[] = [
   ...filesIn('test/e2e', ['patched-leveldb'], '.long'),
   // Third-party clients.
   ...filesIn('test/e2e', ['applications', 'grpc-clients', 'http-nginx', 'mqtt-clients', 'mqtt-persistence'], '.long'),
+  ...filesIn('test/e2e', ['python-example'], '.long'),
 ]
 
 const isEndToEnd = (file: string): boolean => file.startsWith('test/e2e/')
