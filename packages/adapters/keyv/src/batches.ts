@@ -1,50 +1,111 @@
-/** Bounds the requests of one call with many keys. Its keys have their places in the order of calls by then. */
-import { limits, Semaphore } from '@base-kv/base'
+/**
+ * Runs the calls with many keys as one call for each key, a few at a time. The rest wait as plain records, so that a large call
+ * neither blocks the event loop nor spends the timeouts of its requests in the client's queue.
+ *
+ * The calls on one key start in the order in which they were made. A batch waits for the earlier batches to reach the key,
+ * whereas a single call starts their calls on it at once.
+ */
+import { limits } from '@base-kv/base'
 import { isRefusal } from './cluster-entries.ts'
 
-/** Keeps the call below the client's limit on concurrent operations. */
 const CONCURRENT_KEYS_MAX = 256
-/** Keeps the values that it writes at once below the client's limit on bytes. A character takes up to three. */
+/** Leaves most of the client's room for bytes to other calls. A character takes up to three. */
 const CONCURRENT_CHARACTERS_MAX = limits.pendingBytesMax / 8
 
-export class Batch {
-  /** A subclass's override can still make calls after the end, and those are single calls. */
-  isEnded = false
-  #limit = 0
-  readonly #room = new Semaphore({ limit: () => this.#limit })
-  /** Once a request has failed, the others fail with it, or each 256 would wait for a timeout of their own. */
-  #failure: Promise<never> | undefined
+export interface BatchCall<Result> {
+  readonly keys: readonly string[]
+  /** Makes the call for `keys[index]`. It reports errors only through its promise. */
+  readonly call: (index: number) => Promise<Result>
+  /** The length of the value that it writes. */
+  readonly charactersOf?: (index: number) => number
+  /** A batch that is made on behalf of another one must not wait for other batches, which could be waiting for that one. */
+  readonly isNested: boolean
+}
 
-  /** Call it once all keys have their places. That can take longer than the timeout of a request that was made before. */
-  open(): void {
-    this.#limit = CONCURRENT_KEYS_MAX
-    this.#room.grant()
-  }
+interface Step {
+  readonly index: number
+  readonly start: (index: number) => void
+  /** Whether its batch has room for it. */
+  isDue: boolean
+  /** The next waiting step on the same key. */
+  next: Step | undefined
+  /** In the first step of a key, the last one. */
+  last: Step | undefined
+}
 
-  /**
-   * Makes the request when there is room.
-   * @param characters the length of the value that it writes
-   * @param queued holds, until then, a function that makes the request at once
-   */
-  send<Result>(request: () => Promise<Result>, characters: number, queued: Set<() => void>): Promise<Result> {
-    return new Promise((resolve) => {
-      const sendNow = (): void => {
-        leaveQueue()
-        queued.delete(sendNow)
-        resolve(request())
+export class Batches {
+  /** The first step of each key that has not started. */
+  readonly #waiting = new Map<string, Step>()
+  readonly #unfinished = new Set<Promise<unknown>>()
+
+  /** Ends when all calls have. A refused value is reported only if nothing else has failed. */
+  async run<Result>({ keys, call, charactersOf, isNested }: BatchCall<Result>): Promise<Result[]> {
+    const results = Array.from<Result>({ length: keys.length })
+    const ended = Promise.withResolvers<void>()
+    const weightOf = (index: number): number =>
+      Math.max(1, Math.ceil(((charactersOf?.(index) ?? 0) * CONCURRENT_KEYS_MAX) / CONCURRENT_CHARACTERS_MAX))
+    const hasEnded = new Uint8Array(keys.length)
+    const errors: { failure?: unknown; refusal?: unknown } = {}
+    let [unfinished, due, load] = [keys.length, 0, 0]
+
+    const fill = (): void => {
+      while (due < keys.length && load < CONCURRENT_KEYS_MAX) {
+        const index = due++
+        if (hasEnded[index]) continue
+        load += weightOf(index)
+        ;(steps[index] as Step).isDue = true
+        this.#advance(keys[index] as string, isNested)
       }
-      queued.add(sendNow)
-      const weight = Math.max(1, Math.ceil((characters * CONCURRENT_KEYS_MAX) / CONCURRENT_CHARACTERS_MAX))
-      const leaveQueue = this.#room.acquire((release) => {
-        queued.delete(sendNow)
-        resolve((this.#failure ?? request().catch((thrown: unknown) => this.#fail(thrown))).finally(release))
-      }, weight)
-    })
+      if (unfinished === 0) ended.resolve()
+    }
+    const runStep = async (index: number): Promise<void> => {
+      try {
+        // After a failure, each further request would wait for a timeout of its own.
+        results[index] = await ('failure' in errors ? (undefined as Result) : call(index))
+      } catch (thrown) {
+        errors[isRefusal(thrown) ? 'refusal' : 'failure'] ??= thrown
+      }
+      hasEnded[index] = 1
+      unfinished--
+      if (index < due) load -= weightOf(index)
+      fill()
+    }
+    const start = (index: number): void => void runStep(index)
+    const steps = keys.map((key, index) =>
+      this.#add(key, { index, start, isDue: false, next: undefined, last: undefined }),
+    )
+
+    this.#unfinished.add(ended.promise)
+    fill()
+    await ended.promise
+    this.#unfinished.delete(ended.promise)
+    if ('failure' in errors) throw errors.failure
+    if ('refusal' in errors) throw errors.refusal
+    return results
   }
 
-  #fail(thrown: unknown): Promise<never> {
-    const failure = Promise.reject(thrown)
-    if (!isRefusal(thrown)) this.#failure ??= failure
-    return failure
+  /** Starts the waiting calls on a key, so that a single call can follow them without waiting for other keys. */
+  startAll(key: string): void {
+    this.#advance(key, true)
+  }
+
+  /** @returns undefined if no batch is running */
+  ended(): Promise<unknown> | undefined {
+    return this.#unfinished.size > 0 ? Promise.all(this.#unfinished) : undefined
+  }
+
+  #add(key: string, step: Step): Step {
+    const first = this.#waiting.getOrInsert(key, step)
+    if (first.last) first.last.next = step
+    first.last = step
+    return step
+  }
+
+  #advance(key: string, startsAll: boolean): void {
+    for (let step = this.#waiting.get(key); step && (startsAll || step.isDue); step = this.#waiting.get(key)) {
+      if (step.next) this.#waiting.set(key, Object.assign(step.next, { last: step.last }))
+      else this.#waiting.delete(key)
+      step.start(step.index)
+    }
   }
 }

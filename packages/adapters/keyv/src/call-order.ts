@@ -6,10 +6,9 @@
  * A write that is still waiting takes over the later calls on its key, and only the last value is sent. A key therefore has at
  * most one waiting write, however fast it is written and however long the cluster is unavailable.
  *
- * Every key of a call with many keys enters the order at once, and its request then waits for room in that call's `Batch`.
- * A single call on the key ends that wait, so that it does not wait for the other keys.
+ * One instance orders the calls between two clears, so the calls of an earlier batch precede a clear although they start after it was made.
  */
-import type { Batch } from './batch.ts'
+import { Batches } from './batches.ts'
 import type { ClusterEntries, WriteOutcome } from './cluster-entries.ts'
 import { liveValue, type StoredValue } from './stored-value.ts'
 
@@ -18,14 +17,12 @@ type Prerequisite = Promise<unknown> | undefined
 
 interface WaitingWrite {
   /** The result of the last call that has joined it. Undefined is a deletion. */
-  latest: { readonly value: StoredValue | undefined; readonly batch: Batch | undefined }
+  latest: { readonly value: StoredValue | undefined }
   readonly outcome: Promise<WriteOutcome>
 }
 
 interface KeyCalls {
   readonly unfinished: Set<Promise<unknown>>
-  /** Each makes a request that is waiting for room in its batch. Null since the key has had a single call. */
-  queued: Set<() => void> | null
   /** The last write, until it has ended. */
   write?: Promise<unknown> | undefined
   /** The last write, until it is sent. */
@@ -33,21 +30,24 @@ interface KeyCalls {
 }
 
 export class CallOrder {
+  readonly batches = new Batches()
   readonly #entries: ClusterEntries
-  /** The keys that have unfinished calls since the last clear. */
-  #keys = new Map<string, KeyCalls>()
-  /** The last clear, until it has ended. If it fails, so do the calls that wait for it, or they would pile up during an outage. */
+  /** The keys that have unfinished calls. */
+  readonly #keys = new Map<string, KeyCalls>()
+  /** The preceding clear, until it has ended. If it fails, so do the calls that wait for it, or they would pile up during an outage. */
   #clear: Prerequisite
 
-  constructor(entries: ClusterEntries) {
+  constructor(entries: ClusterEntries, clear?: Promise<void>) {
     this.#entries = entries
+    this.#clear = clear
+    if (clear) whenSettled(clear, () => (this.#clear = undefined))
   }
 
-  async read(key: string, batch: Batch | undefined): Promise<string | undefined> {
+  async read(key: string): Promise<string | undefined> {
     if (this.#clear && !this.#keys.has(key)) return undefined
-    const calls = this.#callsOn(key, batch)
+    const calls = this.#callsOn(key)
     const { waiting, write } = calls
-    const send = (): Promise<string | undefined> => withRoom(calls, batch, 0, () => this.#entries.read(key))
+    const send = (): Promise<string | undefined> => this.#entries.read(key)
     if (!waiting) return this.#start(key, calls, this.#turn(write ? [write] : []), send)
     const { latest } = waiting
     const { refusal } = await waiting.outcome
@@ -55,9 +55,9 @@ export class CallOrder {
   }
 
   /** @param value undefined deletes the entry */
-  async write(key: string, value: StoredValue | undefined, batch: Batch | undefined): Promise<WriteOutcome> {
-    const calls = this.#callsOn(key, batch)
-    const own = { value, batch }
+  async write(key: string, value: StoredValue | undefined): Promise<WriteOutcome> {
+    const calls = this.#callsOn(key)
+    const own = { value }
     const previous = calls.waiting?.latest
     const write = calls.waiting ?? this.#addWrite(key, calls, own)
     write.latest = own
@@ -68,33 +68,38 @@ export class CallOrder {
     }
   }
 
-  clear(prefix: string): Promise<void> {
-    const clear = this.#turn(this.#unfinished())?.then(() => this.#entries.clear(prefix))
-    const done = (this.#clear = clear ?? this.#entries.clear(prefix))
-    this.#keys = new Map()
-    whenSettled(done, () => {
-      if (this.#clear === done) this.#clear = undefined
-    })
-    return done
+  /** @returns the clear, and the order of the calls that are made after it */
+  clear(prefix: string): { readonly done: Promise<void>; readonly next: CallOrder } {
+    const earlierClear = this.#clear
+    const send = (): Promise<void> => this.#entries.clear(prefix)
+    const turn = (): Prerequisite => this.#turn(this.#unfinished())
+    const ready =
+      this.batches
+        .ended()
+        ?.then(turn)
+        .then(() => earlierClear) ?? turn()
+    const done = ready ? ready.then(send) : send()
+    return { done, next: new CallOrder(this.#entries, done) }
   }
 
   /** Resolves when the calls that have been made so far have ended. */
   async allEnded(): Promise<void> {
-    await Promise.allSettled([this.#clear, ...this.#unfinished()])
+    await Promise.allSettled([this.#clear, this.batches.ended(), ...this.#unfinished()])
   }
 
-  /** Resolves when the writes that have been made so far have ended. */
+  /** Resolves when the writes and the batches that have been made so far have ended. */
   async writesEnded(): Promise<void> {
-    await Promise.allSettled([this.#clear, ...Array.from(this.#keys.values(), ({ write }) => write)])
+    await Promise.allSettled([
+      this.#clear,
+      this.batches.ended(),
+      ...Array.from(this.#keys.values(), ({ write }) => write),
+    ])
   }
 
   #addWrite(key: string, calls: KeyCalls, first: WaitingWrite['latest']): WaitingWrite {
     const turn = this.#turn([...calls.unfinished])?.finally(() => (calls.waiting = undefined))
-    const send = (): Promise<WriteOutcome> => {
-      const { value, batch } = turn ? write.latest : first
-      const checksExistence = first.value === undefined
-      return withRoom(calls, batch, value?.text.length ?? 0, () => this.#entries.write(key, value, { checksExistence }))
-    }
+    const send = (): Promise<WriteOutcome> =>
+      this.#entries.write(key, (turn ? write.latest : first).value, { checksExistence: first.value === undefined })
     const write: WaitingWrite = { latest: first, outcome: this.#start(key, calls, turn, send) }
     calls.write = write.outcome
     if (turn) calls.waiting = write
@@ -109,40 +114,23 @@ export class CallOrder {
   }
 
   #start<Result>(key: string, calls: KeyCalls, turn: Prerequisite, send: () => Promise<Result>): Promise<Result> {
-    const keys = this.#keys
     const call = turn ? turn.then(send) : send()
     calls.unfinished.add(call)
     whenSettled(call, () => {
       calls.unfinished.delete(call)
       if (calls.write === call) calls.write = undefined
-      if (calls.unfinished.size === 0) keys.delete(key)
+      if (calls.unfinished.size === 0) this.#keys.delete(key)
     })
     return call
   }
 
-  /** @param batch that of the new call, if it has one */
-  #callsOn(key: string, batch: Batch | undefined): KeyCalls {
-    const calls = this.#keys.getOrInsertComputed(key, () => ({
-      unfinished: new Set(),
-      queued: batch ? new Set() : null,
-    }))
-    if (!batch) {
-      for (const sendNow of calls.queued ?? []) sendNow()
-      calls.queued = null
-    }
-    return calls
+  #callsOn(key: string): KeyCalls {
+    return this.#keys.getOrInsertComputed(key, () => ({ unfinished: new Set() }))
   }
 
   #unfinished(): Promise<unknown>[] {
     return [...this.#keys.values()].flatMap(({ unfinished }) => [...unfinished])
   }
 }
-
-const withRoom = <Result>(
-  { queued }: KeyCalls,
-  batch: Batch | undefined,
-  characters: number,
-  request: () => Promise<Result>,
-): Promise<Result> => (batch && queued ? batch.send(request, characters, queued) : request())
 
 const whenSettled = (call: Promise<unknown>, run: () => void): void => void call.then(run, run)

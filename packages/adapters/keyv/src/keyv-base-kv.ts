@@ -2,15 +2,15 @@
  * The adapter implements the contract of Keyv 5, in which a write has a relative TTL. Keyv 6 wraps such an adapter, and
  * leaves namespaces to it only if it has `namespace` and all of the methods below, declared as `async`.
  *
- * Keyv 5's type `KeyvStoreAdapter` declares other results for four methods than this class has. Each of them has an overload
+ * Keyv's type `KeyvStoreAdapter` declares other results for four methods than this class has. Each of them has an overload
  * that takes `never`: it satisfies that type, but no call selects it, and an override with this class's signature still compiles.
  */
 import { AsyncLocalStorage } from 'node:async_hooks'
+import { EventEmitter } from 'node:events'
 import { KvError } from '@base-kv/base'
 import { type ClientOptions, openClient } from '@base-kv/client/internal'
-import { Batch } from './batch.ts'
 import { CallOrder } from './call-order.ts'
-import { ClusterEntries, isRefusal, type StoreClient, type WriteOutcome } from './cluster-entries.ts'
+import { ClusterEntries, type StoreClient, type WriteOutcome } from './cluster-entries.ts'
 import { encodeValue, type StoredValue } from './stored-value.ts'
 
 interface NewEntry {
@@ -18,6 +18,18 @@ interface NewEntry {
   readonly value: unknown
   /** In milliseconds. */
   readonly ttl?: number | undefined
+}
+
+/** Where a call belongs. A batch keeps its scope, even if a clear or another namespace follows before it has started all keys. */
+interface Scope {
+  readonly order: CallOrder
+  readonly prefix: string
+}
+
+interface BatchStep extends Scope {
+  readonly key: string
+  /** A subclass's override can still make calls after the end, and those are single calls. */
+  isEnded: boolean
 }
 
 const sharedStoreError = (): KvError =>
@@ -29,14 +41,14 @@ const sharedStoreError = (): KvError =>
  * A store for Keyv 4, 5 or 6. Give each Keyv instance a store of its own; stores can share a client.
  * A store's calls on one key, and its calls of `clear`, take effect in the order in which they were made.
  */
-export class KeyvBaseKv {
+export class KeyvBaseKv extends EventEmitter {
   /** Keyv 4 and 5 offer `iterator` only for a fixed list of dialects, and they search `url` for any dialect that they do not know. */
   readonly opts: Record<string, unknown> = { dialect: 'redis', url: 'base-kv://' }
   readonly #ownClient: StoreClient | undefined
   readonly #entries: ClusterEntries
-  readonly #order: CallOrder
-  /** The call with many keys that is being made. It reaches each key through a method that a subclass may override. */
-  readonly #batches = new AsyncLocalStorage<Batch>()
+  #order: CallOrder
+  /** The key that a call with many keys is working on. It reaches each key through a method that a subclass may override. */
+  readonly #steps = new AsyncLocalStorage<BatchStep>()
   #isKeyv6 = false
   #namespace: string | undefined
   /** Whether a Keyv instance has taken this store. */
@@ -49,6 +61,7 @@ export class KeyvBaseKv {
    * @throws KvError BadConfig
    */
   constructor(client: ClientOptions | StoreClient) {
+    super()
     const isOpen = typeof client === 'object' && client !== null && 'txn' in client
     this.#entries = new ClusterEntries(isOpen ? client : (this.#ownClient = openClient(client)))
     this.#order = new CallOrder(this.#entries)
@@ -80,10 +93,10 @@ export class KeyvBaseKv {
   }
 
   /**
-   * The store has no events, because each call throws its own error. Each Keyv instance calls this method once, before it sets the
+   * The store emits no events, because each call throws its own error, but Keyv 6's type asks for an emitter. Each Keyv instance calls this method once, before it sets the
    * namespace. Keyv 6 sets none by default.
    */
-  on(_event: string, _listener: (...values: never[]) => void): this {
+  override on(_event: string | symbol, _listener: (...values: never[]) => void): this {
     this.#isShared ||= this.#isTaken
     this.#isTaken ||= this.#isKeyv6
     return this
@@ -92,7 +105,8 @@ export class KeyvBaseKv {
   get<Result>(key: never): Promise<Result>
   get(key: string): Promise<string | undefined>
   async get(key: string): Promise<string | undefined> {
-    return this.#order.read(this.#keyOf(key), this.#batch)
+    const { order, prefix } = this.#enter(key)
+    return order.read(prefix + key)
   }
 
   getMany<Result>(keys: never): Promise<Result>
@@ -127,8 +141,13 @@ export class KeyvBaseKv {
   /** Not atomic. If a value is refused, its entry is deleted, and the others are stored before the call throws. */
   setMany(entries: readonly NewEntry[]): Promise<boolean[]>
   async setMany(entries: readonly NewEntry[]): Promise<boolean[]> {
-    await this.#forEach(entries, ({ key, value, ttl }) => this.set(key, value, ttl))
-    return entries.map(() => true)
+    const [values, ttls] = [entries.map(({ value }) => value), entries.map(({ ttl }) => ttl)]
+    await this.#forEach(
+      entries.map(({ key }) => key),
+      (key, index) => this.set(key, values[index], ttls[index]),
+      (index) => (typeof values[index] === 'string' ? values[index].length : 0),
+    )
+    return values.map(() => true)
   }
 
   /** @returns whether the entry existed and had not expired */
@@ -146,11 +165,13 @@ export class KeyvBaseKv {
 
   /** Deletes the entries of this namespace. Not atomic. */
   async clear(): Promise<void> {
-    await this.#order.clear(this.#keyOf(''))
+    const { done, next } = this.#order.clear(this.#prefix)
+    this.#order = next
+    await done
   }
 
   async *iterator(): AsyncGenerator<[key: string, value: string], void, undefined> {
-    const prefix = this.#keyOf('')
+    const prefix = this.#prefix
     await this.#order.writesEnded()
     yield* this.#entries.list(prefix)
   }
@@ -163,28 +184,48 @@ export class KeyvBaseKv {
 
   /** @param value undefined deletes the entry */
   #write(key: string, value: StoredValue | undefined): Promise<WriteOutcome> {
-    return this.#order.write(this.#keyOf(key), value, this.#batch)
+    const { order, prefix } = this.#enter(key)
+    return order.write(prefix + key, value)
   }
 
-  /** Makes all calls at once, and waits for all. A refused value is reported only if nothing else has failed. */
-  async #forEach<Item, Result>(items: readonly Item[], call: (item: Item) => Promise<Result>): Promise<Result[]> {
-    const batch = new Batch()
-    const calls = this.#batches.run(batch, () => items.map(async (item) => call(item)))
-    const settled = Promise.allSettled(calls)
-    batch.open()
-    const results = await settled
-    batch.isEnded = true
-    for (const result of results) if (result.status === 'rejected' && !isRefusal(result.reason)) throw result.reason
-    return Promise.all(calls)
+  /** Lets the earlier calls on a key take their places in the order. */
+  #enter(key: string): Scope {
+    const step = this.#step
+    const scope = step ?? this.#scope
+    if (step?.key !== key) scope.order.batches.startAll(key)
+    return scope
   }
 
-  get #batch(): Batch | undefined {
-    const batch = this.#batches.getStore()
-    return batch?.isEnded ? undefined : batch
+  #forEach<Result>(
+    given: readonly string[],
+    call: (key: string, index: number) => Promise<Result>,
+    charactersOf: (index: number) => number = () => 0,
+  ): Promise<Result[]> {
+    const outer = this.#step
+    const { order, prefix } = outer ?? this.#scope
+    const keys = [...given]
+    const callOne = async (index: number): Promise<Result> => {
+      const step: BatchStep = { order, prefix, key: keys[index] as string, isEnded: false }
+      try {
+        return await this.#steps.run(step, call, step.key, index)
+      } finally {
+        step.isEnded = true
+      }
+    }
+    return order.batches.run({ keys, call: callOne, charactersOf, isNested: outer !== undefined })
+  }
+
+  get #step(): BatchStep | undefined {
+    const step = this.#steps.getStore()
+    return step?.isEnded ? undefined : step
+  }
+
+  get #scope(): Scope {
+    return { order: this.#order, prefix: this.#prefix }
   }
 
   /** Escaping keeps the namespace `a/b` out of the namespace `a`. */
-  #keyOf(key: string): string {
-    return `keyv/${(this.namespace ?? '').replaceAll(/[%/]/g, encodeURIComponent)}/${key}`
+  get #prefix(): string {
+    return `keyv/${(this.namespace ?? '').replaceAll(/[%/]/g, encodeURIComponent)}/`
   }
 }

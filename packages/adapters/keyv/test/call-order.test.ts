@@ -220,16 +220,41 @@ test('a call does not wait for the other keys of a large call', async () => {
   await rounds('apply')
 })
 
-test('a large call starts no timeout until all of its keys have their places', async () => {
-  let earlyRequests = 0
+test('a large call leaves the other keys alone until it has room for them', async () => {
+  let started = 0
   const { store, requests, rounds } = start(
     class extends KeyvBaseKv {
-      override get = (key: string) => ((earlyRequests = requests.length), super.get(key))
+      override get = (key: string) => (started++, super.get(key))
     },
   )
   void store.getMany(manyKeys.slice(0, 1_000))
-  expect([earlyRequests, requests.length]).toEqual([0, 256])
+  await nextTurn()
+  expect([started, requests.length]).toEqual([256, 256])
   await rounds('apply')
+  expect(started).toBe(1_000)
+})
+
+test('a large call keeps its namespace and its arguments', async () => {
+  const { store, rounds, data } = start()
+  const entries = manyKeys.slice(0, 300).map((key) => ({ key, value: 'first' }))
+  void store.setMany(entries)
+  store.namespace = 'later'
+  entries.pop()!.value = 'changed'
+  await rounds('apply')
+  expect([data.size, data.get('keyv//k299')]).toEqual([300, ':first'])
+})
+
+test('the large calls of an override end, although they share keys with other large calls and a clear follows', async () => {
+  const { store, rounds, data } = start(
+    class extends KeyvBaseKv {
+      override set = async (key: string, value: unknown) => (await this.hasMany([key, 'k599']), super.set(key, value))
+    },
+  )
+  const entries = manyKeys.slice(0, 600).map((key) => ({ key, value: '' }))
+  const calls = Promise.all([store.setMany(entries), store.setMany(entries), store.clear()])
+  await rounds('apply')
+  await calls
+  expect(data.size).toBe(0)
 })
 
 test('a large call is bounded although an override waits before it calls super', async () => {
