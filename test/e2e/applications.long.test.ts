@@ -14,6 +14,7 @@ const read = (path: string): string => readFileSync(join(root, path), 'utf8')
 const versions = JSON.parse(read('scripts/npm-versions.json'))
 const { devDependencies } = JSON.parse(read('package.json'))
 const project = new UserProject()
+let clientOnly: string
 const temporary = join(project.path, 'tmp')
 const VITEST = ['node_modules/vitest/vitest.mjs', 'run']
 const hasRedis = spawnSync('redis-server', ['--version']).status === 0
@@ -22,17 +23,11 @@ const withRedis = hasRedis ? test : test.skip
 
 /** The results of this store and of Redis where they differ. docs/keyv.md lists each of these differences. */
 const DIFFERENCES_FROM_REDIS = {
-  "the TTL '0'": ["'new'", "'old'"],
-  'the TTL 60000.5': ["'new'", "'old'"],
-  'the TTL Infinity': ["'new'", "'old'"],
-  'the TTL -1': ['undefined', "'old'"],
-  "the TTL '1h'": ['undefined', "'old'"],
   'a value of 2 MiB': ['undefined', "'xxx'"],
   'a key of 20 kB': ['undefined', "'new'"],
   'a key that ends in half an emoji': ['undefined', "'new'"],
-  'deleteMany of a present and an absent key': [false, true],
-  'the result of setMany': [[true], 'undefined'],
   '20,000 concurrent calls of del delete every key': [false, true],
+  'a set with nonBlocking just before disconnect': ['new', 'undefined'],
   'a set after disconnect': [false, true],
   'set and clear in one tick': ['new', 'undefined'],
   'mset and clear in one tick': ['new', 'undefined'],
@@ -48,8 +43,8 @@ function example(page: string, text: string): string {
 beforeAll(async () => {
   const [full] = await project.pack()
   const packing = ['scripts/tasks/pack-client.ts', '--pack-destination', project.path]
-  const clientOnly = join(project.path, (await project.run('node', packing, root)).trim())
-  const keyvs = ['keyv', 'keyv-4', 'keyv-5.0', 'keyv-6']
+  clientOnly = join(project.path, (await project.run('node', packing, root)).trim())
+  const keyvs = ['keyv', 'keyv-4', 'keyv-5.0', 'keyv-5.6']
   const tools = [...keyvs, '@keyv/redis', '@keyv/test-suite', 'cache-manager', 'cacheable', 'got-11', 'vitest'].map(
     (name) => `${name}@${versions[name]}`,
   )
@@ -70,14 +65,15 @@ describe('with a cluster', () => {
 
   test("Keyv's test suite passes under Keyv 5 and 6, and skips nothing", async () => {
     cpSync(join(root, 'test/harness/keyv-suite.mjs'), join(project.path, 'keyv.test.mjs'))
-    const flags = ['--reporter=json', '--testTimeout=60000', '--hookTimeout=60000']
-    const report = JSON.parse(await project.run('node', [...VITEST, 'keyv.test.mjs', ...flags]))
+    const flags = ['--reporter=json', '--outputFile=report.json', '--testTimeout=60000', '--hookTimeout=60000']
+    await project.run('node', [...VITEST, 'keyv.test.mjs', ...flags])
+    const report = JSON.parse(readFileSync(join(project.path, 'report.json'), 'utf8'))
     expect([report.numTotalTests, report.numPassedTests]).toEqual([84, 84])
   })
 
   test.each([
-    ['keyv', 'false'],
-    ['keyv-6', '[ true, false ]'],
+    ['keyv-5.6', 'false'],
+    ['keyv', '[ true, false ]'],
   ])('%s gets its own form of results, and namespaces stay apart', async (name, deleted) => {
     const printed = await project.evaluate(`import { KeyvBaseKv } from 'base-kv/keyv'
       import { Keyv } from '${name}'
@@ -122,7 +118,7 @@ describe('with a cluster', () => {
     expect(printed).toBe("1 [ [ 'x', 1 ] ]\n")
   })
 
-  test.each(['keyv-4', 'keyv-5.0', 'keyv', 'keyv-6'])('%s cannot give one store two namespaces', async (name) => {
+  test.each(['keyv-4', 'keyv-5.0', 'keyv-5.6', 'keyv'])('%s cannot give one store two namespaces', async (name) => {
     const printed = await project.evaluate(`import { openClient } from 'base-kv/client'
       import { KeyvBaseKv } from 'base-kv/keyv'
       import Keyv from '${name}'
@@ -188,6 +184,35 @@ describe('with a cluster', () => {
     expect(await cluster.kv.count({ prefix: 'keyv/prices/' })).toBe(1)
   })
 
+  test("after the manual's install line, its examples compile and run with the latest releases", async () => {
+    using latest = new UserProject()
+    const nest = ['@nestjs/cache-manager', '@nestjs/common', '@nestjs/core', 'reflect-metadata', 'rxjs']
+    await latest.run('sh', ['-c', example('docs/keyv.md', 'npm install')])
+    await latest.run('npm', ['install', clientOnly, '@types/node', ...nest])
+    const adapt = (code: string) =>
+      withEndpoints(code)
+        .replace('base-kv/keyv', 'base-kv-client/keyv')
+        .replace('timeoutMs: 1_000', 'timeoutMs: 30_000')
+    latest.write('cache.ts', adapt(example('docs/keyv.md', 'createCache')))
+    latest.write(
+      'nest.ts',
+      adapt(`import { KeyvBaseKv } from 'base-kv/keyv'
+        import { CACHE_MANAGER, CacheModule } from '@nestjs/cache-manager'
+        import { NestFactory } from '@nestjs/core'
+        const endpoints = ['127.0.0.1:7701']
+        const module = ${example('docs/keyv.md', 'CacheModule')}
+        const app = await NestFactory.createApplicationContext(module, { logger: false })
+        console.log(await app.get(CACHE_MANAGER).wrap('pear', () => 80))
+        await app.close()`),
+    )
+    const options = '--strict --noEmit --skipLibCheck --module nodenext --target esnext --types node'.split(' ')
+    await latest.run('node', [join(root, 'node_modules/typescript/bin/tsc'), ...options, 'cache.ts', 'nest.ts'])
+    await cluster.kv.deleteRange({ prefix: 'keyv/' })
+    expect(await latest.run('node', ['cache.ts'])).toBe('{ cents: 120 }\n'.repeat(2))
+    expect(await latest.run('node', ['nest.ts'])).toBe('80\n')
+    expect(await cluster.kv.count({ prefix: 'keyv/prices/' })).toBe(2)
+  }, 600_000)
+
   test.each(['base-kv', 'base-kv-client'])("the CommonJS adapter of %s throws the client's KvError", async (name) => {
     const code = `const { KeyvBaseKv } = require('${name}/keyv')
       try { new KeyvBaseKv({}) } catch (error) { console.log(error instanceof require('${name}').KvError) }`
@@ -206,6 +231,17 @@ describe('with a cluster', () => {
   })
 })
 
+test('Keyv 6 throws the errors of the store, unless it has a listener or belongs to cache-manager', async () => {
+  const printed = await project.evaluate(`import { KeyvBaseKv } from 'base-kv/keyv'
+    import { createCache } from 'cache-manager'
+    import { Keyv } from 'keyv'
+    const failing = { txn() {}, get: () => Promise.reject(new Error('down')) }
+    const open = () => new Keyv(new KeyvBaseKv(failing))
+    for (const cache of [open(), open().on('error', () => {}), createCache({ stores: [open()] })])
+      console.log(await cache.get('k').catch(({ message }) => message))`)
+  expect(printed).toBe('down\nundefined\nundefined\n')
+})
+
 test("the manual's pino adapter keeps the fields", async () => {
   const printed = await project.evaluate(`const openClient = ({ log }) => log.child({ a: 1 }).warn('text', { b: 2 })
     const endpoints = []
@@ -220,9 +256,9 @@ test('TypeScript accepts the store for both versions of Keyv, and finds the type
     import { openClient } from 'base-kv/client'
     import { startTestNode } from 'base-kv/testing'
     import { Keyv } from 'keyv'
-    import { Keyv as Keyv6 } from 'keyv-6'
+    import { Keyv as Keyv5 } from 'keyv-5.6'
     export const caches = startTestNode().then(({ endpoints }) =>
-      [new KeyvBaseKv(openClient({ endpoints })), new ClientOnly({ endpoints })].map((store) => [new Keyv(store), new Keyv6(store)]))`
+      [new KeyvBaseKv(openClient({ endpoints })), new ClientOnly({ endpoints })].map((store) => [new Keyv(store), new Keyv5(store)]))`
   const node16 = RESOLUTIONS.find(({ resolution }) => resolution === 'node16')!
   expect(await compileErrors(project, node16, source)).toBe('')
 })
@@ -233,11 +269,12 @@ test.each(['node10', 'node16'])(
     const source = `import { KeyvBaseKv } from 'base-kv/keyv'
       import { KeyvBaseKv as ClientOnly } from 'base-kv-client/keyv'
       import { Cacheable } from 'cacheable'
-      import type { KeyvStoreAdapter } from 'keyv'
+      import type { KeyvStorageAdapter } from 'keyv'
+      import type { KeyvStoreAdapter } from 'keyv-5.6'
       import type { Store } from 'keyv-4'
       import type { KeyvStoreAdapter as Adapter50 } from 'keyv-5.0'
       const store = new KeyvBaseKv({ endpoints: [] })
-      export const adapters: (KeyvStoreAdapter & Adapter50 & Store<string>)[] = [store, new ClientOnly({ endpoints: [] })]
+      export const adapters: (KeyvStorageAdapter & KeyvStoreAdapter & Adapter50 & Store<string>)[] = [store, new ClientOnly({ endpoints: [] })]
       export const cacheable = new Cacheable({ secondary: store })
 
       type Same<A, B> = (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : false

@@ -88,9 +88,9 @@ const deleteAll = (remove) => async (open) => {
 const scenarios = {
   ...Object.fromEntries(histories.map((steps, at) => [`history ${at}`, replay(steps)])),
   'a TTL that ends': expire(100),
-  'a TTL from an environment variable that ends': expire('100'),
+  'a short TTL that is a string': expire('100'),
   ...Object.fromEntries(
-    [null, 0, NaN, '', '0', '60000', '1h', 60_000.5, -1, Infinity].map((ttl) => [
+    [null, 0, '', '0', '60000', '1h', 60_000.5, -1, Infinity].map((ttl) => [
       `the TTL ${inspect(ttl)}`,
       replace('key', 'new', ttl),
     ]),
@@ -144,8 +144,9 @@ for (const [at, [name, scenario]] of Object.entries(scenarios).entries()) {
     const result = await scenario(async ({ hasMemoryTier = false } = {}) => {
       const keyv = new Keyv({ store: openStore(), namespace: `comparison-${at}` })
       opened.push(keyv)
-      // The Redis store keeps the order of calls only once it is connected.
-      await keyv.get('connect')
+      // The Redis store keeps the order of calls only once it is connected, and has asked for the server's version.
+      await keyv.setMany([{ key: 'connect', value: 1 }])
+      await keyv.delete('connect')
       const options = hasMemoryTier ? { stores: [new Keyv(), keyv], nonBlocking: true } : { stores: [keyv] }
       return { keyv, cache: createCache(options) }
     })

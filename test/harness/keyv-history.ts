@@ -9,7 +9,7 @@ interface Step {
 
 const KEYS = ['a', 'user:1', '/api/items?page=2&q=%20*', 'größe 😀', '']
 const VALUES = ['text', '', ':0', 0, false, null, { list: [1, { deep: '€' }] }]
-/** None ends during the test. */
+/** cache-manager deletes the key for 0 and ''. None of the others ends during the test. */
 const TTLS = [null, 0, 3_600_000, '3600000', '']
 
 export function keyvHistory(seed: number, length: number): Step[] {
@@ -31,6 +31,8 @@ export function keyvHistory(seed: number, length: number): Step[] {
       ['mdel', keys()],
       ['mset', keys().map((key, index) => ({ key, value: [value, index], ttl: pick(TTLS) }))],
     ])
-    return { call: call as string, args, isAwaited: random.below(5) === 0 }
+    // mset deletes such keys only after it has stored the others, so the order of later calls would depend on timing.
+    const hasTwoSteps = call === 'mset' && (args[0] as { ttl: unknown }[]).some(({ ttl }) => ttl === 0 || ttl === '')
+    return { call: call as string, args, isAwaited: random.below(5) === 0 || hasTwoSteps }
   })
 }

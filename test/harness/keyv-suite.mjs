@@ -2,8 +2,8 @@
 import keyvTestSuite, { keyvIteratorTests } from '@keyv/test-suite'
 import { openClient } from 'base-kv/client'
 import { KeyvBaseKv } from 'base-kv/keyv'
-import { Keyv as Keyv5 } from 'keyv'
-import { Keyv as Keyv6 } from 'keyv-6'
+import { Keyv as Keyv6 } from 'keyv'
+import { Keyv as Keyv5 } from 'keyv-5.6'
 import * as vitest from 'vitest'
 
 const client = openClient({ endpoints: process.env.ENDPOINTS.split(','), timeoutMs: 30_000 })
