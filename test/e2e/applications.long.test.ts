@@ -26,7 +26,6 @@ const DIFFERENCES_FROM_REDIS = {
   'a value of 2 MiB': ['undefined', "'xxx'"],
   'a key of 20 kB': ['undefined', "'new'"],
   'a key that ends in half an emoji': ['undefined', "'new'"],
-  '20,000 concurrent calls of del delete every key': [false, true],
   'a set with nonBlocking just before disconnect': ['new', 'undefined'],
   'a set after disconnect': [false, true],
   'set and clear in one tick': ['new', 'undefined'],

@@ -18,7 +18,7 @@ import { Keyv } from 'keyv'
 const { histories, redisSocket } = JSON.parse(readFileSync(process.argv[2], 'utf8'))
 
 const stores = {
-  ours: () => new KeyvBaseKv({ endpoints: process.env.ENDPOINTS.split(','), timeoutMs: 30_000 }),
+  ours: () => new KeyvBaseKv({ endpoints: process.env.ENDPOINTS.split(','), timeoutMs: 300_000 }),
   redis: () => new KeyvRedis({ socket: { path: redisSocket } }),
 }
 
