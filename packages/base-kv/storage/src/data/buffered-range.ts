@@ -1,7 +1,7 @@
 /** One range's applied state. Puts go to the write buffer; reads check it before the engine. */
 import { assert, type Boundary, fail, type LogIndex, type RangeId, type ReplicaId } from '@base-kv/base'
 import { slotKey, slotRange } from './data-keys.ts'
-import type { BufferedExpiryIndex } from './expiry-index.ts'
+import type { ExpiryIndexWriter } from './expiry-port.ts'
 import { type Memtable, SlotBuffer } from './memtable.ts'
 import { keyText } from './key-text.ts'
 import type { Applied, Key, KeySpace, LateValue, RangeData, RangeRecord, RangeView, ReadAhead } from './data-port.ts'
@@ -24,7 +24,7 @@ export interface BufferedRangeDeps {
   readonly engine: Engine
   readonly buffer: WriteBuffer
   readonly reads: PointReads
-  readonly expiryIndex: BufferedExpiryIndex
+  readonly expiryIndex: ExpiryIndexWriter
   /** Called after each apply step, to schedule a flush. */
   readonly touched: () => void
   /** A fresh slot for writes to the buffer. */

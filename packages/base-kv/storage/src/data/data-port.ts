@@ -1,7 +1,7 @@
 /** The applied state of all ranges of one store. The rules in ports.ts apply. */
 import type { Boundary, LogIndex, RangeId, Term } from '@base-kv/base'
 import type { Pace, Pair, PairMeta, Step } from '../engine.ts'
-import type { ExpiryEntry } from './expiry-entry.ts'
+import type { ExpiryIndex } from './expiry-port.ts'
 import type { StoredValue } from './pair-meta.ts'
 import type { Provenance } from './provenance.ts'
 import type { SizeSample } from './size-sample.ts'
@@ -176,32 +176,6 @@ export interface SnapshotLoad {
   suspend(): void
   /** Discards the load. Its slots are cleared in the background. */
   abandon(): void
-}
-
-/** The expiring keys of all ranges of a store. It has every such key, and may have entries that are outdated. */
-export interface ExpiryIndex {
-  /** False until `build` has read all pairs that an earlier release wrote. */
-  readonly isComplete: boolean
-  /** `isNew` is false for an entry that comes from a snapshot or from `build`, and so may be of any age. */
-  onAdded: ((entry: ExpiryEntry, isNew: boolean) => void) | null
-  /**
-   * The first entries from position `from` to before `to`. Only an empty result means that there are no more.
-   * @throws KvError
-   */
-  read(from: string, to: string, entriesMax: number): Promise<ExpiryEntry[]>
-  /**
-   * Reads the entries' pairs, and removes the entries that match none.
-   * @returns those that match, and those that must stay for now because a snapshot is being loaded
-   * @throws KvError Corrupt
-   */
-  dropOutdated(entries: readonly ExpiryEntry[]): Promise<Record<'current' | 'deferred', readonly ExpiryEntry[]>>
-  /**
-   * Indexes one more page of pairs. The progress survives a restart. One call at a time.
-   * @throws KvError
-   */
-  build(): Promise<void>
-  /** Completes the index of a store that has no expiring key. */
-  skipBuild(): void
 }
 
 export interface DataStore {

@@ -7,25 +7,9 @@
  */
 import { limits } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
+import type { ExpiryEntry } from './expiry-port.ts'
 import { keyBytes, keyText } from './key-text.ts'
 import type { VersionedValue } from './pair-meta.ts'
-
-/** Keys and positions are strings with one character per byte. */
-export interface ExpiryEntry {
-  readonly position: string
-  /** The prefix of the position that all keys with the same kind of TTL, or with the same lease, share. */
-  readonly lane: string
-  readonly key: string
-  /** Rises whenever the key's lifetime starts again. */
-  readonly version: number
-  /** 0 for a leased key, as is the deadline. */
-  readonly ttlMs: number
-  /** Wall-clock time. */
-  readonly deadlineMs: number
-  readonly lease: { readonly key: string; readonly revision: number } | null
-  /** At most twice the size of the key's value. */
-  readonly valueBytes: number
-}
 
 export const Lane = { shortTtl: 's', longTtl: 'l', leases: 'k' } as const
 

@@ -11,8 +11,9 @@ import type { Engine, Pair } from '../engine.ts'
 import type { BufferedRange } from './buffered-range.ts'
 import type { DataFlush } from './data-flush.ts'
 import { dataKeys, INDEX_SLOT, SLOT_PREFIX_BYTES, slotRange } from './data-keys.ts'
-import type { ExpiryIndex, ReadAhead } from './data-port.ts'
-import { decodeEntry, entryOf, type ExpiryEntry, storedSize } from './expiry-entry.ts'
+import type { ReadAhead } from './data-port.ts'
+import { decodeEntry, entryOf, storedSize } from './expiry-entry.ts'
+import type { ExpiryEntry, ExpiryIndex, ExpiryIndexWriter } from './expiry-port.ts'
 import { keyBytes, keyText, textFrom } from './key-text.ts'
 import { isPlain, type StoredValue } from './pair-meta.ts'
 import { SlotScan } from './slot-scan.ts'
@@ -32,7 +33,7 @@ export interface ExpiryIndexDeps {
   hasLoads(): boolean
 }
 
-export class BufferedExpiryIndex implements ExpiryIndex {
+export class BufferedExpiryIndex implements ExpiryIndex, ExpiryIndexWriter {
   onAdded: ExpiryIndex['onAdded'] = null
   readonly #deps: ExpiryIndexDeps
   /** All pairs before this engine key have their entries. */
@@ -54,7 +55,6 @@ export class BufferedExpiryIndex implements ExpiryIndex {
     return Buffer.compare(this.#builtUpTo, dataKeys.slots.end) >= 0
   }
 
-  /** @param isNew whether a command is writing the pair */
   add(key: string, stored: StoredValue, isNew: boolean): void {
     const entry = isPlain(stored) ? null : entryOf(key, stored)
     if (!entry) return

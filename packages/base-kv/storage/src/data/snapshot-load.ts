@@ -5,7 +5,7 @@
  */
 import { assert, limits, type RangeId, type Timers } from '@base-kv/base'
 import type { DataFlush } from './data-flush.ts'
-import type { BufferedExpiryIndex } from './expiry-index.ts'
+import type { ExpiryIndexWriter } from './expiry-port.ts'
 import { keyText } from './key-text.ts'
 import type { KeySpace, LoadPosition, SnapshotLoad } from './data-port.ts'
 import { withMeta } from './pair-meta.ts'
@@ -23,7 +23,7 @@ export interface FreshSlots {
 export interface SnapshotLoadsDeps {
   readonly flush: DataFlush
   readonly timers: Timers
-  readonly expiryIndex: BufferedExpiryIndex
+  readonly expiryIndex: ExpiryIndexWriter
   readonly allocate: () => Promise<FreshSlots>
   /** A fresh slot for writes that are queued from now on. */
   readonly takeSlot: () => number

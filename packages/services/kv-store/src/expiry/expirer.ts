@@ -5,8 +5,7 @@
 import { type Clock, KvError, type Log, type Timers } from '@base-kv/base'
 import { type ExpiryEntry, type ExpiryIndex, leaseLane } from '@base-kv/storage'
 import type { Caller } from '../caller.ts'
-import type { KvReplica } from '../kv-replica.ts'
-import type { LedRange } from '../led-range.ts'
+import type { ExpiringReplica, LedRange } from '../led-range.ts'
 import type { Span } from '../spans.ts'
 import type { KeyAt } from '../state/entry.ts'
 import { type Deadlines, RECHECK_MS } from './deadlines.ts'
@@ -42,7 +41,7 @@ export class Expirer {
   readonly #leases: LeasePolls
   readonly #upkeep: IndexUpkeep
   /** The replicas that this node led at the last check, each with its `WriteAges.updates` of that time. */
-  #led = new Map<KvReplica, number>()
+  #led = new Map<ExpiringReplica, number>()
   /** The lanes of the leases that requests have found alive since the last check. That is as exact as the regular polls. */
   readonly #alive = new Set<string>()
   #polledMs = Number.NEGATIVE_INFINITY
@@ -74,7 +73,7 @@ export class Expirer {
    * Call it about once a second.
    * @param led the replicas with expiring keys that this node leads
    */
-  check(led: readonly KvReplica[]): void {
+  check(led: readonly ExpiringReplica[]): void {
     const nowMs = this.#deps.clock.monotonicMs()
     this.#alive.clear()
     this.#sweeper.leads = led.length > 0
@@ -130,7 +129,7 @@ export class Expirer {
   }
 
   /** For a snapshot of a range at this moment. null if it need not leave out any key. */
-  endedNow(replica: KvReplica): FindEnded | null {
+  endedNow(replica: ExpiringReplica): FindEnded | null {
     const { caller, deadlines, rangeOf } = this.#deps
     const range = this.isBehind && replica.state.mayExpire && rangeOf(replica.span.start)
     if (!range) return null

@@ -1,20 +1,14 @@
 /** While expiry is behind, makes the requests at one replica wait until the overdue keys that they read are deleted. */
 import { KvError } from '@base-kv/base'
-import { type RangeReader, whenLoaded } from '@base-kv/range'
+import { whenLoaded } from '@base-kv/range'
 import { Blocked, IdleAnswer } from '@base-kv/server'
 import { entryOf, type ExpiryEntry, type Key, keyText, type Pair } from '@base-kv/storage'
 import type { Command } from '../commands/command.ts'
 import { KvCommand } from '../kv-commands.ts'
-import { holds, type Span } from '../spans.ts'
+import type { ExpiringReplica } from '../led-range.ts'
+import { holds } from '../spans.ts'
 import { readEntry } from '../state/entry.ts'
-import type { KvState } from '../state/kv-state.ts'
 import type { Expirer } from './expirer.ts'
-
-export interface ExpiringReplica {
-  readonly span: Span
-  readonly state: KvState
-  readonly reader: RangeReader
-}
 
 export interface OverdueKeysDeps {
   /** null until the node has started. */
