@@ -4,6 +4,7 @@ import { syncDirectory } from './durable-file.ts'
 import type { Engine, EngineBatch, EngineSlice, EngineView, Pace } from './engine.ts'
 import { BatchKeys } from './level/batch-keys.ts'
 import type { DeletedSpans } from './level/deleted-spans.ts'
+import { Gaps } from './level/gaps.ts'
 import { type DatabaseBatch, type DatabaseOptions, LevelDatabase } from './level/level-database.ts'
 import { engineError } from './level/level-error.ts'
 import { ReadViews, removeUndoLogs } from './level/read-views.ts'
@@ -42,6 +43,7 @@ export class LevelEngine implements Engine {
   deletes: Pick<DeletedSpans, 'count' | 'measure'> | null = null
   onReadError: (() => void) | null = null
   readonly #database: LevelDatabase
+  readonly #gaps: Gaps
   readonly #budget: MemoryBudget | undefined
   /** Invariant: callers have at most one batch in flight. Two could be written in either order. */
   #hasBatch = false
@@ -54,7 +56,8 @@ export class LevelEngine implements Engine {
     this.directory = options.directory
     this.#budget = options.budget
     this.tables = new TableVerifier(options.directory, database)
-    this.views = new ReadViews(options, database)
+    this.#gaps = new Gaps(database)
+    this.views = new ReadViews(options, database, this.#gaps)
     this.#database = database
     database.onCorrupt = () => this.onReadError?.()
   }
@@ -137,6 +140,7 @@ export class LevelEngine implements Engine {
   readonly #commit: Commit = async (batch, write) => {
     assert(!this.#hasBatch, 'one write in flight at a time')
     this.#hasBatch = true
+    this.#gaps.beginWrite(batch.keys)
     const logOldValues = this.views.beforeWrite(batch.keys)
     const measured = this.deletes?.measure()
     const writeMeasured = measured ? () => measured.then(write) : write
@@ -144,6 +148,7 @@ export class LevelEngine implements Engine {
       await this.#write(logOldValues ? () => logOldValues().then(writeMeasured) : writeMeasured)
     } finally {
       this.#hasBatch = false
+      this.#gaps.endWrite()
     }
     void this.#budget?.wrote(this, batch.bytes)
   }

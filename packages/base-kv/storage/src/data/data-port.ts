@@ -135,6 +135,8 @@ export interface ScanOptions {
   readonly pagePairs?: number
   /** A hint that the iterator will seek, and may use more memory to do so quickly. */
   readonly jumps?: boolean
+  /** Each pair has an empty value and no metadata. A page may then end early, which bounds the stored values that it passes. */
+  readonly keysOnly?: boolean
 }
 
 export interface RangeIterator extends AsyncDisposable {

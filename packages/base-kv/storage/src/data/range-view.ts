@@ -97,6 +97,7 @@ export class BufferedView implements RangeView {
       pageBytes: options.pageBytes ?? limits.scanPageBytes,
       pagePairs: options.pagePairs ?? limits.scanPageKeysMax,
       jumps: options.jumps ?? false,
+      keysOnly: options.keysOnly ?? false,
     })
   }
 }

@@ -14,7 +14,11 @@ export interface SlotScanOptions {
   readonly pageBytes: number
   readonly pagePairs: number
   readonly jumps: boolean
+  /** See `ScanOptions`. */
+  readonly keysOnly?: boolean
 }
+
+const NO_VALUE = new Uint8Array(0)
 
 export class SlotScan {
   readonly #options: SlotScanOptions
@@ -29,18 +33,21 @@ export class SlotScan {
     this.#options = options
     this.#memtables = memtables.filter((memtable) => memtable.slots.has(options.slot))
     this.#cursors = this.#memtables.map((memtable) => new Cursor(memtable, options))
-    const { slot, boundary, reverse, pageBytes, pagePairs, jumps } = options
+    const { slot, boundary, reverse, pageBytes, pagePairs, jumps, keysOnly = false } = options
     const bounds = slotRange(slot, boundary.start, boundary.end)
-    this.#iterator = view.iterate({ ...bounds, reverse, pageBytes, pagePairs, jumps })
+    this.#iterator = view.iterate({ ...bounds, reverse, pageBytes, pagePairs, jumps, keysOnly })
   }
 
   /** Empty at the end. */
   async next({ from, pairs = this.#options.pagePairs }: Step = {}): Promise<readonly Pair[]> {
-    const { pageBytes } = this.#options
+    const { pageBytes, keysOnly } = this.#options
     if (from !== undefined && this.#isAhead(from)) await this.#jump(from, pairs)
     const page: Pair[] = []
     for (let bytes = 0; bytes < pageBytes && page.length < pairs;) {
-      if (this.#at === this.#page.length && !this.#ended) await this.#readPage({ pairs })
+      if (this.#at === this.#page.length && !this.#ended) {
+        if (keysOnly && page.length > 0) break
+        await this.#readPage({ pairs })
+      }
       const pair = this.#step()
       if (pair === null) break
       if (pair === undefined) continue
@@ -97,12 +104,12 @@ export class SlotScan {
   #takeChange(key: string): Pair | undefined {
     for (const cursor of this.#cursors) if (cursor.key === key) cursor.advance()
     const value = newestChange(this.#memtables, this.#options.slot, key)
-    return value == null ? undefined : toPair(keyBytes(key), value)
+    return value == null ? undefined : toPair(keyBytes(key), this.#options.keysOnly ? NO_VALUE : value)
   }
 
   #takeStored([key, value]: Pair): Pair {
     this.#at++
-    return toPair(key.subarray(SLOT_PREFIX_BYTES), decodeValue(key, value))
+    return toPair(key.subarray(SLOT_PREFIX_BYTES), this.#options.keysOnly ? NO_VALUE : decodeValue(key, value))
   }
 }
 

@@ -4,10 +4,12 @@
  */
 import { assert, keyAfter } from '@base-kv/base'
 import type { ClassicLevel, Iterator } from 'classic-level'
+import { asBuffer } from '../byte-codec.ts'
 import type { EngineSlice, Pair } from '../engine.ts'
 import { parseLevels, writeLimitOf } from './compaction-debt.ts'
 import { engineError } from './level-error.ts'
 import { loadLevelDb } from './level-library.ts'
+import type { PageNotes } from './patched/iterator-edits.ts'
 import { type GetMany, poolReads, type ReadLine } from './pool-reads.ts'
 import { SnapshotGate } from './snapshot-gate.ts'
 
@@ -46,6 +48,11 @@ export interface Run {
   readonly rest: EngineSlice | null
 }
 
+export interface DatabaseRun extends Run {
+  /** See `PageNotes`. */
+  readonly tombstones: readonly Uint8Array[]
+}
+
 export interface DatabaseBatch {
   put(key: Uint8Array, value: Uint8Array): void
   del(key: Uint8Array): void
@@ -62,6 +69,8 @@ const PAGE_PAIRS_MAX = 128
 const PAGE_BYTES_MAX = 32 * 1024
 /** A run that exceeds this before its limit is repeated with a lower limit. */
 const RUN_BYTES_MAX = 512 * 1024
+/** A run of keys ends once their values exceed this. LevelDB reads the blocks that hold both, while a flush may be waiting. */
+const PASSED_BYTES_MAX = 4 * 1024 * 1024
 /**
  * abstract-level stops at `limit` without calling the addon again, so the status would never be fetched. The addon reads
  * only the low 32 bits of the limit. With this offset it ends the iterator itself and reports the status.
@@ -88,6 +97,7 @@ function upperAnchorKey(batchNumber: number): Buffer {
   key.writeUIntBE(2 ** 48 - 1 - batchNumber, 1, 6)
   return key
 }
+const KEYS_ONLY = { values: false, valueBytesMax: PASSED_BYTES_MAX }
 const UNCACHED = { fillCache: false }
 export const NO_VALUE = new Uint8Array(0)
 
@@ -96,6 +106,26 @@ export const pairBytes = ([key, value]: Pair): number => key.length + value.leng
 /** What remains of a request after the pair with this key. */
 export const restAfter = ({ start, end, reverse }: RunRequest, key: Uint8Array): EngineSlice =>
   reverse ? { start, end: key } : { start: keyAfter(key), end }
+
+type Page = readonly Pair[] & PageNotes
+
+/** The pairs of a page without values. */
+function keysOf(page: Page): Pair[] {
+  if (!page.isPacked) return page.map(([key]) => [key, NO_VALUE])
+  const packed = asBuffer((page[0] as Pair)[0])
+  const pairs: Pair[] = []
+  for (let end = 0; end < packed.length;) {
+    const start = end + 4
+    end = start + packed.readUInt32LE(end)
+    pairs.push([packed.subarray(start, end), NO_VALUE])
+  }
+  return pairs
+}
+
+interface Iterated extends Omit<DatabaseRun, 'rest'> {
+  /** `unchecked`: the iterator was abandoned, and has reported no status. `cut`: it ended before its limit and its bound. */
+  readonly end: 'checked' | 'cut' | 'unchecked'
+}
 
 export class LevelDatabase {
   /** Called when a read meets corruption. */
@@ -181,13 +211,13 @@ export class LevelDatabase {
    * run is a native iterator with a limit, which is read to its end.
    * @throws KvError Corrupt, StorageFailed
    */
-  async readRun(request: RunRequest): Promise<Run> {
+  async readRun(request: RunRequest): Promise<DatabaseRun> {
     for (let { limit } = request; ;) {
-      const { pairs, isChecked } = await this.#queued(() => this.#iterate(request, limit))
+      const { pairs, tombstones, end } = await this.#queued(() => this.#iterate(request, limit))
       assert(pairs.length <= limit, 'classic-level applies the limit of an iterator')
-      if (isChecked) {
-        const last = pairs[limit - 1]
-        return { pairs, rest: last === undefined ? null : restAfter(request, last[0]) }
+      if (end !== 'unchecked') {
+        const last = end === 'cut' ? pairs.at(-1) : pairs[limit - 1]
+        return { pairs, tombstones, rest: last === undefined ? null : restAfter(request, last[0]) }
       }
       limit = pairs.length
     }
@@ -265,7 +295,7 @@ export class LevelDatabase {
     }
   }
 
-  async #iterate(request: RunRequest, limit: number): Promise<{ pairs: Pair[]; isChecked: boolean }> {
+  async #iterate(request: RunRequest, limit: number): Promise<Iterated> {
     const { start, end, reverse, keysOnly, fillCache } = request
     // A first run asks for one pair too many, which fetches the status in the same call. Later runs end with an empty
     // read instead, which frees the addon's copy of the pairs.
@@ -273,28 +303,32 @@ export class LevelDatabase {
     // Each native read waits for a pass of the event loop, which on a saturated node takes longer than the read.
     const [pagePairs, pageBytes] = request.isFirst ? [PAGE_PAIRS_MAX, PAGE_BYTES_MAX] : [total, RUN_BYTES_MAX]
     const pairs: Pair[] = []
+    let tombstones: readonly Uint8Array[] = []
+    let isCut = false
     let bytes = 0
     let iterator: Iterator<Handle, Uint8Array, Uint8Array> | undefined
     try {
       iterator = this.#handle.iterator({
+        ...(keysOnly && KEYS_ONLY),
         gte: start,
         lt: end,
         reverse,
         limit: NATIVE_LIMIT_OFFSET + limit,
-        values: !keysOnly,
         highWaterMarkBytes: pageBytes,
         fillCache,
       })
       while (bytes <= RUN_BYTES_MAX || pairs.length === limit) {
-        const page = await iterator.nextv(Math.max(1, Math.min(total - pairs.length, pagePairs)))
-        if (page.length === 0) return { pairs, isChecked: true }
-        for (const pair of page) {
-          if (keysOnly) pair[1] = NO_VALUE
+        const size = Math.max(1, Math.min(total - pairs.length, pagePairs))
+        const page: Page = await iterator.nextv(size)
+        if (page.tombstones) tombstones = tombstones.concat(page.tombstones)
+        isCut ||= page.isCut === true
+        if (page.length === 0) return { pairs, tombstones, end: isCut ? 'cut' : 'checked' }
+        for (const pair of keysOnly ? keysOf(page) : page) {
           pairs.push(pair)
           bytes += pairBytes(pair)
         }
       }
-      return { pairs, isChecked: false }
+      return { pairs, tombstones, end: 'unchecked' }
     } catch (thrown) {
       throw this.#readError(thrown)
     } finally {

@@ -2,6 +2,7 @@
 import { assert, covers, keyAfter, KvError } from '@base-kv/base'
 import { keyText } from '../data/key-text.ts'
 import type { EngineIterator, EngineSlice, EngineView, IterateOptions } from '../engine.ts'
+import type { Gaps } from './gaps.ts'
 import type { LevelDatabase, Run, RunRequest } from './level-database.ts'
 import { RunIterator, type SizeEstimate } from './run-iterator.ts'
 import type { OldValue } from './undo-log.ts'
@@ -10,6 +11,7 @@ import type { ViewGroup } from './view-group.ts'
 export interface LevelViewDeps {
   readonly group: ViewGroup
   readonly database: LevelDatabase
+  readonly gaps: Gaps
   readonly estimate: SizeEstimate
 }
 
@@ -81,8 +83,8 @@ export class LevelView implements EngineView {
   }
 
   async #readRun(request: RunRequest): Promise<Run> {
-    const { group, database } = this.#deps
-    const current = await database.readRun(request)
+    const { group, gaps } = this.#deps
+    const current = await gaps.readRun(request)
     const run = await group.log.undo(request, current).catch((thrown: unknown) => {
       throw group.abort(thrown)
     })

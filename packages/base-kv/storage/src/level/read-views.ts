@@ -13,6 +13,7 @@ import { keyBytes } from '../data/key-text.ts'
 import type { EngineSlice, EngineView } from '../engine.ts'
 import { PointReads, type PointSource } from '../point-reads.ts'
 import type { BatchKeys } from './batch-keys.ts'
+import type { Gaps } from './gaps.ts'
 import type { DatabaseOptions, LevelDatabase } from './level-database.ts'
 import { LevelView } from './level-view.ts'
 import type { SizeEstimate } from './run-iterator.ts'
@@ -43,6 +44,7 @@ export class ReadViews {
   readonly #directory: string
   readonly #memoryBytesMax: number
   readonly #database: LevelDatabase
+  readonly #gaps: Gaps
   readonly #reads = new PointReads(() => performance.now())
   /** The values before the write, which starts only after they are logged. */
   readonly #current: PointSource<string> = {
@@ -56,16 +58,18 @@ export class ReadViews {
   #newest: ViewGroup | null = null
   #groupCount = 0
 
-  constructor({ directory, writeBufferBytes }: DatabaseOptions, database: LevelDatabase) {
+  constructor({ directory, writeBufferBytes }: DatabaseOptions, database: LevelDatabase, gaps: Gaps) {
     this.#directory = spillDirectory(directory)
     this.#memoryBytesMax = Math.ceil(writeBufferBytes * MEMORY_SHARE)
     this.#database = database
+    this.#gaps = gaps
   }
 
   /** `slices` are the keys that the view may read; undefined for all. */
   open(slices: readonly EngineSlice[] | undefined): EngineView {
     if (!this.#newest?.isActive) this.#newest = this.#newGroup()
-    return new LevelView(slices, { group: this.#newest, database: this.#database, estimate: this.#estimate })
+    const deps = { group: this.#newest, database: this.#database, gaps: this.#gaps, estimate: this.#estimate }
+    return new LevelView(slices, deps)
   }
 
   /**

@@ -5,6 +5,8 @@ import { pairBytes, type Run, type RunRequest } from './level-database.ts'
 
 const PAGE_BYTES = 64 * 1024
 const RUN_PAIRS_MAX = 1024
+/** A run of keys is bounded by the database, which alone knows the size of their values. */
+const RUN_KEYS_MAX = 4096
 const FIRST_RUN_BYTES = 128 * 1024
 const RUN_BYTES = 256 * 1024
 
@@ -68,7 +70,7 @@ export class RunIterator implements EngineIterator {
     return this.close()
   }
 
-  /** Reads until a run has pairs. One has none if all its keys were created after the view. */
+  /** Reads until a run has pairs. One has none if it ends at a gap, or if all its keys were created after the view. */
   async #read(requested: number): Promise<void> {
     // A long scan would evict every useful block from the cache, so only one that jumps fills it.
     const { reverse = false, keysOnly = false, jumps = false } = this.#options
@@ -76,13 +78,10 @@ export class RunIterator implements EngineIterator {
     for (; this.#at === this.#pairs.length && this.#rest !== null; readAhead *= 2) {
       const { start, end } = this.#rest
       // A first run is faster, but leaves its pairs in native memory. A background scan seeks too often to afford that.
-      const isFirst = this.#pairs.length === 0 && (jumps || !this.#hasRead)
+      const isFirst = !keysOnly && this.#pairs.length === 0 && (jumps || !this.#hasRead)
       this.#hasRead = true
-      const limit = Math.min(
-        readAhead,
-        RUN_PAIRS_MAX,
-        Math.ceil((isFirst ? FIRST_RUN_BYTES : RUN_BYTES) / this.#pairBytes),
-      )
+      const fitting = Math.ceil((isFirst ? FIRST_RUN_BYTES : RUN_BYTES) / this.#pairBytes)
+      const limit = Math.min(readAhead, keysOnly ? RUN_KEYS_MAX : Math.min(RUN_PAIRS_MAX, fitting))
       const { pairs, rest } = await this.#deps.readRun({
         start,
         end,
@@ -93,7 +92,7 @@ export class RunIterator implements EngineIterator {
         isFirst,
       })
       const bytes = pairs.reduce((sum, pair) => sum + pairBytes(pair), 0)
-      if (bytes > 0) this.#deps.estimate.pairBytes = this.#pairBytes = bytes / pairs.length
+      if (bytes > 0 && !keysOnly) this.#deps.estimate.pairBytes = this.#pairBytes = bytes / pairs.length
       this.#pairs = pairs
       this.#at = 0
       this.#rest = rest

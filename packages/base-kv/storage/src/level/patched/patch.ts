@@ -6,19 +6,13 @@ import { hash } from 'node:crypto'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base'
+import { type Edit, iteratorEdits } from './iterator-edits.ts'
 
 /** LevelDB's folder in classic-level. */
 export const LEVELDB = 'deps/leveldb/leveldb-1.20'
 const CRC_SOURCE = `${LEVELDB}/port/port_posix_sse.cc`
 const ENV_SOURCE = `${LEVELDB}/util/env_posix.cc`
 const TABLE_SOURCE = `${LEVELDB}/table/table.cc`
-
-interface Edit {
-  readonly file: string
-  /** Occurs exactly once in the file. */
-  readonly before: string
-  readonly after: string
-}
 
 const EDITS: readonly Edit[] = [
   // Gets no longer count towards the compaction of a table. Iterators still do, in `RecordReadSample`.
@@ -203,6 +197,7 @@ namespace leveldb { Env* DataEnv(); }
   if (BooleanProperty(env, options, "dataThread", false)) worker->options_.env = leveldb::DataEnv();
 `,
   },
+  ...iteratorEdits(LEVELDB),
 ]
 
 /** Identifies the patched sources of this version of classic-level. */
