@@ -80,7 +80,7 @@ export interface SnapshotClient {
   /** Counts keys page by page; `timeoutMs` applies to each page. */
   count(span?: KeySpan, options?: ScanOptions): Promise<number>
   /**
-   * Deletes the keys that existed at the start and were not written since. Not atomic.
+   * Deletes the keys that existed at the start. A key that is written during the call may be deleted too. Not atomic.
    * @returns their number
    */
   deleteRange(span: DeleteSpan, options?: DeleteRangeOptions): Promise<number>

@@ -5708,6 +5708,69 @@ export namespace basekv {
         }
 
         /**
+         * Properties of a DeletedPage.
+         * @deprecated Use basekv.v1.DeletedPage.$Properties instead.
+         */
+        interface IDeletedPage extends basekv.v1.DeletedPage.$Properties {
+        }
+
+        /** Represents a DeletedPage. */
+        class DeletedPage {
+
+            /**
+             * Constructs a new DeletedPage.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.DeletedPage.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** DeletedPage count. */
+            count: number;
+
+            /** DeletedPage next. */
+            next?: (Uint8Array|null);
+
+            /**
+             * Encodes the specified DeletedPage message. Does not implicitly {@link basekv.v1.DeletedPage.verify|verify} messages.
+             * @param message DeletedPage message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.DeletedPage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a DeletedPage message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.DeletedPage & basekv.v1.DeletedPage.$Shape} DeletedPage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.DeletedPage & basekv.v1.DeletedPage.$Shape;
+        }
+
+        namespace DeletedPage {
+
+            /** Properties of a DeletedPage. */
+            interface $Properties {
+
+                /** DeletedPage count */
+                count?: (number|null);
+
+                /** DeletedPage next */
+                next?: (Uint8Array|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a DeletedPage. */
+            type $Shape = basekv.v1.DeletedPage.$Properties;
+        }
+
+        /**
          * Properties of a WatchRequest.
          * @deprecated Use basekv.v1.WatchRequest.$Properties instead.
          */
@@ -6218,6 +6281,9 @@ export namespace basekv {
             /** PipelineOp readSnapshot. */
             readSnapshot?: (basekv.v1.ReadSnapshotRequest.$Properties|null);
 
+            /** PipelineOp deleteRange. */
+            deleteRange?: (basekv.v1.DeleteRangeRequest.$Properties|null);
+
             /** PipelineOp sequence. */
             sequence: number;
 
@@ -6231,7 +6297,7 @@ export namespace basekv {
             timeoutMs: number;
 
             /** PipelineOp op. */
-            op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call"|"txn"|"renew"|"remove"|"increment"|"readSnapshot");
+            op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call"|"txn"|"renew"|"remove"|"increment"|"readSnapshot"|"deleteRange");
 
             /**
              * Encodes the specified PipelineOp message. Does not implicitly {@link basekv.v1.PipelineOp.verify|verify} messages.
@@ -6296,6 +6362,9 @@ export namespace basekv {
                 /** PipelineOp readSnapshot */
                 readSnapshot?: (basekv.v1.ReadSnapshotRequest.$Properties|null);
 
+                /** PipelineOp deleteRange */
+                deleteRange?: (basekv.v1.DeleteRangeRequest.$Properties|null);
+
                 /** PipelineOp sequence */
                 sequence?: (number|null);
 
@@ -6309,7 +6378,7 @@ export namespace basekv {
                 timeoutMs?: (number|null);
 
                 /** PipelineOp op */
-                op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call"|"txn"|"renew"|"remove"|"increment"|"readSnapshot");
+                op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call"|"txn"|"renew"|"remove"|"increment"|"readSnapshot"|"deleteRange");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -6330,13 +6399,14 @@ export namespace basekv {
               remove?: basekv.v1.RemoveRequest.$Shape|null;
               increment?: basekv.v1.IncrementRequest.$Shape|null;
               readSnapshot?: basekv.v1.ReadSnapshotRequest.$Shape|null;
+              deleteRange?: basekv.v1.DeleteRangeRequest.$Shape|null;
               sequence?: number|null;
               seen?: number|null;
               retry?: boolean|null;
               timeoutMs?: number|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ op?: undefined; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "put"; put: basekv.v1.PutRequest.$Shape; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "get"; put?: null; get: basekv.v1.GetRequest.$Shape; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "delete"; put?: null; get?: null; "delete": basekv.v1.DeleteRequest.$Shape; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "compareAndSet"; put?: null; get?: null; "delete"?: null; compareAndSet: basekv.v1.CompareAndSetRequest.$Shape; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "batch"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch: basekv.v1.BatchRequest.$Shape; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "scan"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan: basekv.v1.ScanRequest.$Shape; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "call"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call: basekv.v1.CallRequest.$Shape; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "txn"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn: basekv.v1.TxnRequest.$Shape; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "renew"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew: basekv.v1.KeyAt.$Shape; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "remove"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove: basekv.v1.RemoveRequest.$Shape; increment?: null; readSnapshot?: null }|{ op?: "increment"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment: basekv.v1.IncrementRequest.$Shape; readSnapshot?: null }|{ op?: "readSnapshot"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot: basekv.v1.ReadSnapshotRequest.$Shape })
+              ({ op?: undefined; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null; deleteRange?: null }|{ op?: "put"; put: basekv.v1.PutRequest.$Shape; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null; deleteRange?: null }|{ op?: "get"; put?: null; get: basekv.v1.GetRequest.$Shape; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null; deleteRange?: null }|{ op?: "delete"; put?: null; get?: null; "delete": basekv.v1.DeleteRequest.$Shape; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null; deleteRange?: null }|{ op?: "compareAndSet"; put?: null; get?: null; "delete"?: null; compareAndSet: basekv.v1.CompareAndSetRequest.$Shape; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null; deleteRange?: null }|{ op?: "batch"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch: basekv.v1.BatchRequest.$Shape; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null; deleteRange?: null }|{ op?: "scan"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan: basekv.v1.ScanRequest.$Shape; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null; deleteRange?: null }|{ op?: "call"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call: basekv.v1.CallRequest.$Shape; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null; deleteRange?: null }|{ op?: "txn"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn: basekv.v1.TxnRequest.$Shape; renew?: null; remove?: null; increment?: null; readSnapshot?: null; deleteRange?: null }|{ op?: "renew"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew: basekv.v1.KeyAt.$Shape; remove?: null; increment?: null; readSnapshot?: null; deleteRange?: null }|{ op?: "remove"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove: basekv.v1.RemoveRequest.$Shape; increment?: null; readSnapshot?: null; deleteRange?: null }|{ op?: "increment"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment: basekv.v1.IncrementRequest.$Shape; readSnapshot?: null; deleteRange?: null }|{ op?: "readSnapshot"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot: basekv.v1.ReadSnapshotRequest.$Shape; deleteRange?: null }|{ op?: "deleteRange"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null; deleteRange: basekv.v1.DeleteRangeRequest.$Shape })
             );
         }
 
@@ -12542,6 +12612,69 @@ export namespace basekv {
         }
 
         /**
+         * Properties of a KeyPage.
+         * @deprecated Use basekv.v1.KeyPage.$Properties instead.
+         */
+        interface IKeyPage extends basekv.v1.KeyPage.$Properties {
+        }
+
+        /** Represents a KeyPage. */
+        class KeyPage {
+
+            /**
+             * Constructs a new KeyPage.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.KeyPage.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** KeyPage keys. */
+            keys: Uint8Array[];
+
+            /** KeyPage next. */
+            next?: (Uint8Array|null);
+
+            /**
+             * Encodes the specified KeyPage message. Does not implicitly {@link basekv.v1.KeyPage.verify|verify} messages.
+             * @param message KeyPage message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.KeyPage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a KeyPage message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.KeyPage & basekv.v1.KeyPage.$Shape} KeyPage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.KeyPage & basekv.v1.KeyPage.$Shape;
+        }
+
+        namespace KeyPage {
+
+            /** Properties of a KeyPage. */
+            interface $Properties {
+
+                /** KeyPage keys */
+                keys?: (Uint8Array[]|null);
+
+                /** KeyPage next */
+                next?: (Uint8Array|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a KeyPage. */
+            type $Shape = basekv.v1.KeyPage.$Properties;
+        }
+
+        /**
          * Properties of a CounterAges.
          * @deprecated Use basekv.v1.CounterAges.$Properties instead.
          */
@@ -14343,6 +14476,9 @@ export namespace basekv {
             /** RawPipelineOp readSnapshot. */
             readSnapshot?: (Uint8Array|null);
 
+            /** RawPipelineOp deleteRange. */
+            deleteRange?: (Uint8Array|null);
+
             /** RawPipelineOp sequence. */
             sequence: number;
 
@@ -14356,7 +14492,7 @@ export namespace basekv {
             timeoutMs: number;
 
             /** RawPipelineOp op. */
-            op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call"|"txn"|"renew"|"remove"|"increment"|"readSnapshot");
+            op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call"|"txn"|"renew"|"remove"|"increment"|"readSnapshot"|"deleteRange");
 
             /**
              * Encodes the specified RawPipelineOp message. Does not implicitly {@link basekv.v1.RawPipelineOp.verify|verify} messages.
@@ -14421,6 +14557,9 @@ export namespace basekv {
                 /** RawPipelineOp readSnapshot */
                 readSnapshot?: (Uint8Array|null);
 
+                /** RawPipelineOp deleteRange */
+                deleteRange?: (Uint8Array|null);
+
                 /** RawPipelineOp sequence */
                 sequence?: (number|null);
 
@@ -14434,7 +14573,7 @@ export namespace basekv {
                 timeoutMs?: (number|null);
 
                 /** RawPipelineOp op */
-                op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call"|"txn"|"renew"|"remove"|"increment"|"readSnapshot");
+                op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call"|"txn"|"renew"|"remove"|"increment"|"readSnapshot"|"deleteRange");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -14455,13 +14594,14 @@ export namespace basekv {
               remove?: Uint8Array|null;
               increment?: Uint8Array|null;
               readSnapshot?: Uint8Array|null;
+              deleteRange?: Uint8Array|null;
               sequence?: number|null;
               seen?: number|null;
               retry?: boolean|null;
               timeoutMs?: number|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ op?: undefined; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "put"; put: Uint8Array; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "get"; put?: null; get: Uint8Array; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "delete"; put?: null; get?: null; "delete": Uint8Array; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "compareAndSet"; put?: null; get?: null; "delete"?: null; compareAndSet: Uint8Array; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "batch"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch: Uint8Array; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "scan"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan: Uint8Array; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "call"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call: Uint8Array; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "txn"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn: Uint8Array; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "renew"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew: Uint8Array; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "remove"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove: Uint8Array; increment?: null; readSnapshot?: null }|{ op?: "increment"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment: Uint8Array; readSnapshot?: null }|{ op?: "readSnapshot"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot: Uint8Array })
+              ({ op?: undefined; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null; deleteRange?: null }|{ op?: "put"; put: Uint8Array; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null; deleteRange?: null }|{ op?: "get"; put?: null; get: Uint8Array; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null; deleteRange?: null }|{ op?: "delete"; put?: null; get?: null; "delete": Uint8Array; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null; deleteRange?: null }|{ op?: "compareAndSet"; put?: null; get?: null; "delete"?: null; compareAndSet: Uint8Array; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null; deleteRange?: null }|{ op?: "batch"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch: Uint8Array; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null; deleteRange?: null }|{ op?: "scan"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan: Uint8Array; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null; deleteRange?: null }|{ op?: "call"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call: Uint8Array; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null; deleteRange?: null }|{ op?: "txn"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn: Uint8Array; renew?: null; remove?: null; increment?: null; readSnapshot?: null; deleteRange?: null }|{ op?: "renew"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew: Uint8Array; remove?: null; increment?: null; readSnapshot?: null; deleteRange?: null }|{ op?: "remove"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove: Uint8Array; increment?: null; readSnapshot?: null; deleteRange?: null }|{ op?: "increment"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment: Uint8Array; readSnapshot?: null; deleteRange?: null }|{ op?: "readSnapshot"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot: Uint8Array; deleteRange?: null }|{ op?: "deleteRange"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null; deleteRange: Uint8Array })
             );
         }
 

@@ -8926,6 +8926,106 @@ export const basekv = $root.basekv = (() => {
             return DeleteRangeRequest;
         })();
 
+        v1.DeletedPage = (function() {
+
+            const DeletedPage = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            DeletedPage.prototype.count = 0;
+            DeletedPage.prototype.next = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(DeletedPage.prototype, "_next", {
+                get: $util.oneOfGetter($oneOfFields = ["next"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            DeletedPage.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.count != null && $Object.hasOwnProperty.call(message, "count") && message.count !== 0)
+                    writer.uint32(8).uint32(message.count);
+                if (message.next != null && $Object.hasOwnProperty.call(message, "next"))
+                    writer.uint32(18).bytes(message.next);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            DeletedPage.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.basekv.v1.DeletedPage();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.count = value;
+                            else
+                                delete message.count;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.next = reader.bytes();
+                            message._next = "next";
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return DeletedPage;
+        })();
+
         v1.WatchRequest = (function() {
 
             const WatchRequest = function (properties) {
@@ -9659,6 +9759,7 @@ export const basekv = $root.basekv = (() => {
             PipelineOp.prototype.remove = null;
             PipelineOp.prototype.increment = null;
             PipelineOp.prototype.readSnapshot = null;
+            PipelineOp.prototype.deleteRange = null;
             PipelineOp.prototype.sequence = 0;
             PipelineOp.prototype.seen = 0;
             PipelineOp.prototype.retry = false;
@@ -9667,7 +9768,7 @@ export const basekv = $root.basekv = (() => {
             let $oneOfFields;
 
             $Object.defineProperty(PipelineOp.prototype, "op", {
-                get: $util.oneOfGetter($oneOfFields = ["put", "get", "delete", "compareAndSet", "batch", "scan", "call", "txn", "renew", "remove", "increment", "readSnapshot"]),
+                get: $util.oneOfGetter($oneOfFields = ["put", "get", "delete", "compareAndSet", "batch", "scan", "call", "txn", "renew", "remove", "increment", "readSnapshot", "deleteRange"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -9712,6 +9813,8 @@ export const basekv = $root.basekv = (() => {
                     $root.basekv.v1.IncrementRequest.encode(message.increment, writer.uint32(130).fork(), _depth + 1).ldelim();
                 if (message.readSnapshot != null && $Object.hasOwnProperty.call(message, "readSnapshot"))
                     $root.basekv.v1.ReadSnapshotRequest.encode(message.readSnapshot, writer.uint32(138).fork(), _depth + 1).ldelim();
+                if (message.deleteRange != null && $Object.hasOwnProperty.call(message, "deleteRange"))
+                    $root.basekv.v1.DeleteRangeRequest.encode(message.deleteRange, writer.uint32(146).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -9836,6 +9939,13 @@ export const basekv = $root.basekv = (() => {
                                 break;
                             message.readSnapshot = $root.basekv.v1.ReadSnapshotRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.readSnapshot);
                             message.op = "readSnapshot";
+                            continue;
+                        }
+                    case 18: {
+                            if (wireType !== 2)
+                                break;
+                            message.deleteRange = $root.basekv.v1.DeleteRangeRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.deleteRange);
+                            message.op = "deleteRange";
                             continue;
                         }
                     case 8: {
@@ -19553,6 +19663,107 @@ export const basekv = $root.basekv = (() => {
             return SpanKeys;
         })();
 
+        v1.KeyPage = (function() {
+
+            const KeyPage = function (properties) {
+                this.keys = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            KeyPage.prototype.keys = $util.emptyArray;
+            KeyPage.prototype.next = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(KeyPage.prototype, "_next", {
+                get: $util.oneOfGetter($oneOfFields = ["next"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            KeyPage.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.keys != null && message.keys.length)
+                    for (let i = 0; i < message.keys.length; ++i)
+                        writer.uint32(10).bytes(message.keys[i]);
+                if (message.next != null && $Object.hasOwnProperty.call(message, "next"))
+                    writer.uint32(18).bytes(message.next);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            KeyPage.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.basekv.v1.KeyPage();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.keys && message.keys.length))
+                                message.keys = [];
+                            message.keys.push(reader.bytes());
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.next = reader.bytes();
+                            message._next = "next";
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return KeyPage;
+        })();
+
         v1.CounterAges = (function() {
 
             const CounterAges = function (properties) {
@@ -22311,6 +22522,7 @@ export const basekv = $root.basekv = (() => {
             RawPipelineOp.prototype.remove = null;
             RawPipelineOp.prototype.increment = null;
             RawPipelineOp.prototype.readSnapshot = null;
+            RawPipelineOp.prototype.deleteRange = null;
             RawPipelineOp.prototype.sequence = 0;
             RawPipelineOp.prototype.seen = 0;
             RawPipelineOp.prototype.retry = false;
@@ -22319,7 +22531,7 @@ export const basekv = $root.basekv = (() => {
             let $oneOfFields;
 
             $Object.defineProperty(RawPipelineOp.prototype, "op", {
-                get: $util.oneOfGetter($oneOfFields = ["put", "get", "delete", "compareAndSet", "batch", "scan", "call", "txn", "renew", "remove", "increment", "readSnapshot"]),
+                get: $util.oneOfGetter($oneOfFields = ["put", "get", "delete", "compareAndSet", "batch", "scan", "call", "txn", "renew", "remove", "increment", "readSnapshot", "deleteRange"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -22364,6 +22576,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(130).bytes(message.increment);
                 if (message.readSnapshot != null && $Object.hasOwnProperty.call(message, "readSnapshot"))
                     writer.uint32(138).bytes(message.readSnapshot);
+                if (message.deleteRange != null && $Object.hasOwnProperty.call(message, "deleteRange"))
+                    writer.uint32(146).bytes(message.deleteRange);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -22488,6 +22702,13 @@ export const basekv = $root.basekv = (() => {
                                 break;
                             message.readSnapshot = reader.bytes();
                             message.op = "readSnapshot";
+                            continue;
+                        }
+                    case 18: {
+                            if (wireType !== 2)
+                                break;
+                            message.deleteRange = reader.bytes();
+                            message.op = "deleteRange";
                             continue;
                         }
                     case 8: {

@@ -31,6 +31,7 @@ export const KvCommand = {
   increment: 16,
   /** A prepare with span checks or increments. */
   prepareLevel4: 17,
+  deleteRange: 18,
   expireIdempotencyRecords: 19,
   /** A prepare with a put that keeps a TTL. */
   prepareLevel6: 20,
@@ -49,6 +50,7 @@ export const KvQuery = {
   decision: 9,
   spanKeys: 15,
   turnQueue: 16,
+  keyPage: 22,
   txnGets: 23,
   // These go to a store, not to the range of a key.
   holdSnapshot: 10,

@@ -82,9 +82,9 @@ export class KvCoprocessor implements Coprocessor {
     const command = commands.get(kind)
     const state = this.#replica?.state
     for (const key of command?.readKeys?.(body) ?? []) pairs.get(key)
-    if (!state?.mayExpire && !state?.feeds.size) return
-    for (const key of command?.deletedKeys?.(body) ?? [])
-      if (state.mayExpire || state.feeds.watches(key)) pairs.get(key)
+    const readsAll = state?.mayExpire && !command?.deletesUnread
+    if (!readsAll && !state?.feeds.size) return
+    for (const key of command?.deletedKeys?.(body) ?? []) if (readsAll || state?.feeds.watches(key)) pairs.get(key)
   }
 
   query(kind: number, body: Uint8Array, state: RangeReader): Uint8Array | Promise<Uint8Array> {

@@ -2,10 +2,12 @@
 import { KvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { type RangeReader, whenLoaded } from '@base-kv/range'
+import { listKeyPage } from './commands/delete-range.ts'
 import { decodeRequest, EMPTY, KvCommand, KvQuery } from './kv-commands.ts'
 import { get, scan } from './kv-reads.ts'
 import type { KvReplica, KvReplicaDeps } from './kv-replica.ts'
 import { wholeScanOf } from './scan-page.ts'
+import { toSpan } from './spans.ts'
 import { spanKeys } from './txn/span-checks.ts'
 import { txnGets } from './txn/txn-gets.ts'
 import { decodeTxn } from './txn/txn.ts'
@@ -109,6 +111,14 @@ const list: readonly Query[] = [
         state,
         replica,
       ),
+  },
+  {
+    kind: KvQuery.keyPage,
+    isBackground: true,
+    answer(body, state, replica) {
+      const span = toSpan(decode(v1.DeleteRangeRequest, body))
+      return served(replica).whenUnlocked(span, () => listKeyPage(span, state))
+    },
   },
   {
     kind: KvQuery.counterAges,

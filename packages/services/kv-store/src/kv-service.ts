@@ -39,7 +39,7 @@ export function kvService(
   return {
     unary: {
       ...writeCalls({ gateway, timers }),
-      // Its Remove replaces the one that stops at the end of a range.
+      // Its Remove and DeleteRange replace those that stop at the end of a range or page.
       ...dataCalls(gateway),
       ...ofSnapshots?.unary,
       '/basekv.v1.KV/Get': (body, call, reply) => {

@@ -1,5 +1,6 @@
 /** A command that reads a key which it has not declared blocks a node whose reads are slow. */
 import { expect, jest } from '@jest/globals'
+import { v1 } from '@base-kv/protocol'
 import { noBalancers, sleep, splitAt, startNodes, test } from '@base-kv/sim/nodes'
 import { until } from '@base-kv/test-kit'
 import { commands } from '../src/commands/table.ts'
@@ -48,6 +49,8 @@ test('each command reads only the keys that it declares', async () => {
   await client.batch([put('b'), put('y')], { keepTtl: true })
   await client.deleteRange({ prefix: 'c' })
   await client.delete('d')
+  const removal = v1.RemoveRequest.encode({ keys: [{ key: Buffer.from('e'), revision: 1 }] }).finish()
+  await cluster.channel(nodes[0]!).unary('/basekv.v1.KV/Remove', removal)
   const lease = await client.lease({ ttlMs: 1_000, keepAlive: false })
   await lease.renew()
   await sleep(5_000)

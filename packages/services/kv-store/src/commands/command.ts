@@ -39,6 +39,8 @@ export interface Command {
   readKeys?(body: Uint8Array): readonly Key[]
   /** The keys that it may delete or give a lifetime. `apply` reads them if they are watched or may be in the expiry index. */
   deletedKeys?(body: Uint8Array): readonly string[]
+  /** It deletes with `KvState.deleteUnread`, so of its `deletedKeys` it reads only the watched ones. */
+  readonly deletesUnread?: true
   /** The body to log, with what only the leader knows. */
   complete(body: Uint8Array, leader: Leader): Uint8Array
   /** Its effect from level 2 on. Deterministic: it depends only on the body and the replicated state. */

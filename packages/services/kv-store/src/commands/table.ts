@@ -2,6 +2,7 @@
 import { unknownCommand } from '@base-kv/range'
 import type { Command } from './command.ts'
 import { counterCommands } from './counters.ts'
+import { deleteRangeCommand } from './delete-range.ts'
 import { feedCommands } from './feeds.ts'
 import { idempotencyCommands } from './idempotency.ts'
 import { keyCommands } from './keys.ts'
@@ -17,6 +18,7 @@ const groups = [
   twoPhaseCommands,
   feedCommands,
   idempotencyCommands,
+  [deleteRangeCommand],
 ]
 
 /** By kind. */
