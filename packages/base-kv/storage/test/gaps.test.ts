@@ -1,5 +1,9 @@
 /** Scans beside many tombstones. LevelDB reports every TOMBSTONE_STRIDE-th one that a read passes, which measures its work. */
 import { afterEach, expect, jest, test } from '@jest/globals'
+import { wholeKeySpace } from '@base-kv/base'
+import { Memtable } from '../src/data/memtable.ts'
+import { SlotScan } from '../src/data/slot-scan.ts'
+import { PairEncoder } from '../src/data/value-codec.ts'
 import { type Engine, type EngineView, openLevelEngine } from '../src/index.ts'
 import { BatchKeys } from '../src/level/batch-keys.ts'
 import { Gaps } from '../src/level/gaps.ts'
@@ -118,6 +122,22 @@ test.each(BOTH)('keys between short series of tombstones are read together (reve
   await store.work()
   expect(await head(kept.length)).toEqual(kept)
   expect(await store.work()).toMatchObject({ reads: 1 })
+})
+
+test.each(BOTH)('deletes that are not flushed yet cost one more read (reverse: %s)', async (reverse) => {
+  await using store = await openEngine()
+  const { job, jobs } = queueOf(store.engine, 'a', reverse)
+  const [batch, encoder, memtable] = [store.engine.batch(), new PairEncoder(), new Memtable(1)]
+  for (const key of jobs(0, 600)) {
+    encoder.encode(1, key, bytes('job'))
+    batch.put(encoder.key, encoder.value)
+  }
+  await batch.write({ sync: false })
+  for (const key of jobs(0, 500)) memtable.slot(1).change(key, null)
+  await using view = store.engine.readView()
+  const options = { slot: 1, boundary: wholeKeySpace, reverse, pageBytes: 65_536, pagePairs: 1, jumps: false }
+  expect((await new SlotScan(view, [memtable], options).next()).map(([key]) => text(key))).toEqual([job(500)])
+  expect(await store.work()).toMatchObject({ reads: 2 })
 })
 
 test('an older view finds the keys that a newer one has seen deleted', async () => {

@@ -18,6 +18,8 @@ export interface SlotScanOptions {
   readonly keysOnly?: boolean
 }
 
+/** The engine reads no more pairs at once. */
+const DELETES_AHEAD_MAX = 1024
 const NO_VALUE = new Uint8Array(0)
 
 export class SlotScan {
@@ -46,7 +48,7 @@ export class SlotScan {
     for (let bytes = 0; bytes < pageBytes && page.length < pairs;) {
       if (this.#at === this.#page.length && !this.#ended) {
         if (keysOnly && page.length > 0) break
-        await this.#readPage({ pairs })
+        await this.#readPage({ pairs: pairs + this.#hiddenAhead() })
       }
       const pair = this.#step()
       if (pair === null) break
@@ -59,6 +61,14 @@ export class SlotScan {
 
   close(): Promise<void> {
     return this.#iterator.close()
+  }
+
+  /**
+   * How many of the engine's next pairs buffered deletes may hide, as they do at the head of a queue. It is 0 for the first page,
+   * because those deletes may as well be far ahead.
+   */
+  #hiddenAhead(): number {
+    return this.#page.length === 0 ? 0 : this.#cursors.reduce((sum, cursor) => sum + cursor.deletesAhead(), 0)
   }
 
   /** An engine iterator must not seek before its start. */
@@ -116,12 +126,14 @@ export class SlotScan {
 /** Iterates over one memtable's changes to the slot, within the boundary. */
 class Cursor {
   readonly #keys: readonly string[]
+  readonly #changes: ReadonlyMap<string, unknown> | undefined
   readonly #step: number
   #at: number
   #left: number
 
   constructor(memtable: Memtable, { slot, boundary, reverse }: SlotScanOptions) {
     this.#keys = memtable.slots.get(slot)?.sortedKeys() ?? []
+    this.#changes = memtable.slots.get(slot)?.changes
     const from = boundary.start === null ? 0 : firstAtOrAfter(this.#keys, keyText(boundary.start))
     const to = boundary.end === null ? this.#keys.length : firstAtOrAfter(this.#keys, keyText(boundary.end))
     this.#left = Math.max(0, to - from)
@@ -131,6 +143,14 @@ class Cursor {
 
   get key(): string | undefined {
     return this.#left > 0 ? this.#keys[this.#at] : undefined
+  }
+
+  /** The number of its next changes that are all deletes. */
+  deletesAhead(): number {
+    const countMax = Math.min(this.#left, DELETES_AHEAD_MAX)
+    let count = 0
+    while (count < countMax && this.#changes?.get(this.#keys[this.#at + count * this.#step] as string) === null) count++
+    return count
   }
 
   advance(): void {
