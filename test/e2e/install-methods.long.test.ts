@@ -11,10 +11,10 @@ const isRepository = existsSync(join(root, '.git'))
 if (!isRepository) process.stderr.write('skipped, install from a git URL: this is not a git repository\n')
 
 test(
-  'an install without optional dependencies compiles nothing, and works',
+  'an install compiles nothing, and works',
   async () => {
     using project = new UserProject()
-    await project.install('--omit=optional', ...(await project.pack()))
+    await project.install(...(await project.pack()))
     const addons = globSync('node_modules/**/*.node', { cwd: project.path })
     expect(addons.filter((path) => !/classic-level\/prebuilds\/|storage\/native\//.test(path))).toEqual([])
     await exerciseInstallation(project)
