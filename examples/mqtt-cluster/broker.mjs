@@ -24,8 +24,6 @@ const broker = new Aedes({
   persistence,
   mq,
   heartbeatInterval: Number(values.heartbeat),
-  // Who does not read what he is sent is disconnected, and gets it when he comes back.
-  drainTimeout: 10_000,
 })
 // The cluster may be starting too, or be slow to answer. Nothing is set up until it has answered.
 for (const deadlineMs = performance.now() + 60_000; ; await sleep(1_000)) {
