@@ -19,7 +19,7 @@
  * | SUBACK                               | Report the granted QoS, also of a filter that is repeated           |
  * | `publish`, `counter`                 | Store in order and in batches; keep numbers rising across restarts  |
  * | `deliver0`, `deliverQoS`             | Serve persistent sessions from their queue only                     |
- * | `_drainTimer`                        | Let a slow reader take one and a half keep-alive intervals          |
+ * | `_drainTimer`, `_handleDrainTimeout` | Let a slow reader take one and a half keep-alive intervals          |
  * | `_eos`, `will`                       | Publish the will after earlier messages, unless another broker has  |
  * | `registerClient`, `unregisterClient` | Keep a closed connection from displacing its successor              |
  * | `client.subscribe`                   | Let the application reuse the object of a shared subscription       |

@@ -14,7 +14,7 @@ export class AedesLink implements Link {
   readonly #client: PrivateClient
   readonly #requests: SubscriptionRequests
   /** The timer that last replaced aedes's own. */
-  #drainTimer: NodeJS.Timeout | undefined
+  #graceTimer: NodeJS.Timeout | undefined
 
   constructor(client: AedesClient, version: number, receiveMax: number) {
     this.version = version
@@ -61,6 +61,7 @@ export class AedesLink implements Link {
       if (!parser.error && length > MESSAGE_BYTES_MAX + PUBLISH_HEADER_BYTES) handlers.malformed(tooLarge(length))
       return left
     }
+    this.#extendDrainTimeout(handlers)
     onClose(client, () => {
       const { will } = client
       client.will = null
@@ -72,22 +73,23 @@ export class AedesLink implements Link {
   write(packet: Packet, done: () => void = () => {}): void {
     const client = this.#client
     try {
-      if (!client.closed && !mqtt.writeToStream(packet as mqtt.Packet, client.conn)) return this.#waitForDrain(done)
+      if (!client.closed && !mqtt.writeToStream(packet as mqtt.Packet, client.conn)) return client.waitForDrain(done)
     } catch (thrown) {
       this.fail(thrown)
     }
     queueMicrotask(done)
   }
 
-  #waitForDrain(done: () => void): void {
+  /** The kernel reports room only after a large part of its buffers has been read, so a slow reader can look stalled for long. */
+  #extendDrainTimeout(handlers: LinkHandlers): void {
     const client = this.#client
-    client.waitForDrain(done)
-    const timer = client._drainTimer
-    if (!timer || timer === this.#drainTimer || client._keepaliveInterval <= client.broker.opts.drainTimeout) return
-    // The kernel reports room only after a large part of its buffers has been read, so a slow reader can look stalled for long.
-    clearTimeout(timer)
-    this.#drainTimer = setTimeout(() => client._handleDrainTimeout(), client._keepaliveInterval).unref()
-    client._drainTimer = this.#drainTimer
+    const timeOut = client._handleDrainTimeout.bind(client)
+    client._handleDrainTimeout = () => {
+      const graceMs = client._keepaliveInterval - client.broker.opts.drainTimeout
+      if (graceMs > 0 && handlers.mayStall())
+        client._drainTimer = this.#graceTimer = setTimeout(timeOut, graceMs).unref()
+      else timeOut()
+    }
   }
 
   changeSubscriptions(packet: Packet, done: Done): void {
@@ -99,7 +101,10 @@ export class AedesLink implements Link {
   }
 
   refreshDrainTimeout(): void {
-    this.#client._drainTimer?.refresh()
+    const client = this.#client
+    if (client._drainTimer !== this.#graceTimer) return void client._drainTimer?.refresh()
+    clearTimeout(this.#graceTimer)
+    client._drainTimer = setTimeout(() => client._handleDrainTimeout(), client.broker.opts.drainTimeout).unref()
   }
 
   pause(): void {

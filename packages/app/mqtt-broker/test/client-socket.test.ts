@@ -12,7 +12,7 @@ const image = [Buffer.from('head'), Buffer.alloc(MIB, 'image')] as const
 
 function open(write: Duplex['_write'], { turns }: { turns: WriteTurns }) {
   const stream = new Duplex({ read() {}, write })
-  return new ClientSocket({ drainTimeoutMs: TIMEOUT_MS }, { stream, turns, timedOut() {} })
+  return new ClientSocket({ drainTimeoutMs: TIMEOUT_MS }, { stream, turns, graceMs: () => 0, timedOut() {} })
 }
 
 test('a broadcast to sockets that take everything at once leaves the event loop its turns', async () => {

@@ -346,3 +346,20 @@ test('a backlog of large messages that grow is read several at a time', async ()
   await (await one.connect('device')).expect('publish', 60)
   expect(reads).toBeLessThan(30)
 })
+
+test('devices that vanish with most of the memory delay a bystander for one drain timeout, whatever their keep-alive', async () => {
+  const site = await start()
+  const { one, send } = site
+  const waitMs = await bystanderWaitMs(site, async () => {
+    for (const id of ids.slice(0, 12)) {
+      const device = await (await one.connect(id, { keepalive: 70 })).subscribe(id, 1)
+      device.far._write = () => {}
+      await send(id, imageOf(id))
+    }
+  })
+  expect(waitMs).toBeGreaterThan(1_000)
+  expect(waitMs).toBeLessThan(11_000)
+  await sleep(5_000)
+  // The other seven hold less than half of the memory.
+  expect(one.errors).toEqual(Array(5).fill('drain timeout'))
+})

@@ -93,6 +93,8 @@ export interface LinkHandlers {
   packet(packet: LinkPacket): void
   /** A packet violates the protocol or is too large, and no more will be parsed. */
   malformed(error: Error): void
+  /** Whether a full socket may outlast the drain timeout, because it keeps no other client waiting. */
+  mayStall(): boolean
   /** @param will null if there is none or the connection was never accepted */
   closed(will: Packet | null): void
 }

@@ -69,6 +69,8 @@ export class ClientLink implements Link, ServerClient {
   #encoder = new PacketEncoder(0)
   #handlers: LinkHandlers | null = null
   #keepAliveTimer: NodeJS.Timeout | undefined
+  /** One and a half keep-alive intervals. */
+  #silenceMaxMs = 0
   /** The client's topic aliases. */
   readonly #topics: (string | undefined)[] = []
   #isReading = false
@@ -83,6 +85,8 @@ export class ClientLink implements Link, ServerClient {
     this.#socket = new ClientSocket(options, {
       stream,
       turns: deps.turns,
+      // The kernel reports room only after a large part of its buffers has been read, so a slow reader can look stalled for long.
+      graceMs: () => (this.#handlers?.mayStall() ? this.#silenceMaxMs - options.drainTimeoutMs : 0),
       timedOut: (error) => this.fail(error),
     })
     this.#reader = new PacketReader({
@@ -129,9 +133,8 @@ export class ClientLink implements Link, ServerClient {
     if (seconds === 0 || this.closed) return
     const timeOut = (): void => this.fail(reasonError(Reason.keepAliveTimeout, 'keep alive timeout'))
     // [MQTT-3.1.2-24]
-    this.#keepAliveTimer = setTimeout(timeOut, seconds * 1_500 + 1)
-    // The kernel reports room only after a large part of its buffers has been read, so a slow reader can look stalled for long.
-    this.#socket.raiseDrainTimeout(seconds * 1_500)
+    this.#silenceMaxMs = seconds * 1_500
+    this.#keepAliveTimer = setTimeout(timeOut, this.#silenceMaxMs + 1)
   }
 
   intercept(handlers: LinkHandlers): void {

@@ -23,18 +23,21 @@ export function ignoreWriteErrors(stream: Duplex): void {
 export interface ClientSocketDeps {
   readonly stream: Duplex
   readonly turns: WriteTurns
+  /** How much longer the stream may stay full, once the drain timeout has passed. */
+  graceMs(): number
   timedOut(error: Error): void
 }
 
 export class ClientSocket {
   readonly #stream: Duplex
-  #drainTimeoutMs: number
+  readonly #drainTimeoutMs: number
   readonly #deps: ClientSocketDeps
   /** What the stream has had no room for. It is written after the stream has drained. */
   readonly #pieces = new SlidingList<Uint8Array>()
   #whenDrained: (() => void)[] = []
   /** Runs while the stream is full. */
   #drainTimer: NodeJS.Timeout | undefined
+  #isInGrace = false
   #isClosed = false
 
   constructor({ drainTimeoutMs }: { readonly drainTimeoutMs: number }, deps: ClientSocketDeps) {
@@ -65,18 +68,12 @@ export class ClientSocket {
     this.#writePieces()
     if (!this.isFull) return done && queueMicrotask(done)
     if (done) this.#whenDrained.push(done)
-    if (this.#drainTimer) return
-    const timeOut = (): void => this.#deps.timedOut(reasonError(Reason.quotaExceeded, 'drain timeout'))
-    this.#drainTimer = setTimeout(timeOut, this.#drainTimeoutMs).unref()
-  }
-
-  /** Takes effect when the stream next becomes full. */
-  raiseDrainTimeout(atLeastMs: number): void {
-    this.#drainTimeoutMs = Math.max(this.#drainTimeoutMs, atLeastMs)
+    if (!this.#drainTimer) this.#startDrainTimer()
   }
 
   refreshDrainTimeout(): void {
-    this.#drainTimer?.refresh()
+    if (this.#isInGrace) this.#startDrainTimer()
+    else this.#drainTimer?.refresh()
   }
 
   close(): void {
@@ -91,6 +88,18 @@ export class ClientSocket {
     })
     stream.resume()
     this.#writePieces()
+  }
+
+  #startDrainTimer(graceMs = 0): void {
+    clearTimeout(this.#drainTimer)
+    this.#isInGrace = graceMs > 0
+    this.#drainTimer = setTimeout(() => this.#timeOut(), graceMs || this.#drainTimeoutMs).unref()
+  }
+
+  #timeOut(): void {
+    const graceMs = this.#isInGrace ? 0 : this.#deps.graceMs()
+    if (graceMs > 0) this.#startDrainTimer(graceMs)
+    else this.#deps.timedOut(reasonError(Reason.quotaExceeded, 'drain timeout'))
   }
 
   #resume(): void {
@@ -115,6 +124,7 @@ export class ClientSocket {
   #drained(): void {
     clearTimeout(this.#drainTimer)
     this.#drainTimer = undefined
+    this.#isInGrace = false
     for (const done of this.#whenDrained.splice(0)) queueMicrotask(done)
   }
 }

@@ -25,6 +25,8 @@ const HEAP_SHARE = 1 / 2
 const PREFETCH_SHARE = 1 / 4
 /** The rest, which sockets may hold before large messages stay in their queues. */
 const SOCKET_SHARE = 1 - PREFETCH_SHARE
+/** Less than that, so that sockets which outlast their drain timeout leave room for the others. */
+const STALLED_SHARE = 1 / 2
 /** Bounds the large reads and writes in flight, which are copied several times and delay the other calls to their node. */
 const RESERVED_SHARE = 1 / 8
 const RESERVED_BYTES_MAX = 16 * MIB
@@ -106,6 +108,11 @@ export class MessageMemory {
   admits(packet: Packet, bytes: number): boolean {
     if (bytes <= LARGE_MESSAGE_BYTES || this.#payloads.has(keyOf(packet))) return true
     return this.#bytes + bytes <= SOCKET_SHARE * this.#bytesMax
+  }
+
+  /** Whether a socket that makes no progress may keep this many bytes. */
+  mayStall(bytes: number): boolean {
+    return bytes <= LARGE_MESSAGE_BYTES || this.#writingBytes <= STALLED_SHARE * this.#bytesMax
   }
 
   /** The size of a payload, divided among the clients that hold it. */

@@ -172,6 +172,10 @@ export class Outbound implements MemoryHolder {
     return this.#unsent.bytes + this.#writing.sharedBytes + (this.sender?.ahead.held.bytes ?? 0)
   }
 
+  get mayStall(): boolean {
+    return this.#deps.memory.mayStall(this.#writing.bytes)
+  }
+
   /** Begins with what the client loses least by. */
   shed(): void {
     if (this.sender?.ahead.held.bytes) return this.sender.ahead.clear()

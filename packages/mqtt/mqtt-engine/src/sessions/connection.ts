@@ -68,6 +68,7 @@ export class Connection {
         else if (this.#early.length > broker.earlyPacketsMax) link.pause()
       },
       malformed: (error) => this.#refuse(error),
+      mayStall: () => this.#outbound?.mayStall ?? true,
       closed: (will) => {
         this.#outbound?.close()
         this.#closed.resolve(this.#hasWill ? will : null)

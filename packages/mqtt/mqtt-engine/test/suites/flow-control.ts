@@ -4,6 +4,7 @@ import { expect, jest } from '@jest/globals'
 import { KvError } from '@base-kv/base'
 import { test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit'
+import { MessageMemory } from '../../src/delivery/message-memory.ts'
 import { BURST_BYTES_MAX, retainedMessage, UNSENT_BYTES_MAX } from '../../src/index.ts'
 import type { TestClient } from '../test-client.ts'
 import { tenant } from '../stores.ts'
@@ -76,20 +77,41 @@ export function flowControlSuite(startServices: StartServices): void {
   })
 
   test.each([
-    [1, 3_000],
-    [20, 30_000],
-  ])('with a keep-alive of %i s, a socket may stay full for %i ms', async (keepalive, timeoutMs) => {
+    [1, 3_000, true],
+    [20, 30_000, true],
+    [20, 3_000, false],
+  ])(
+    'with a keep-alive of %i s, a socket may stay full for %i ms (spare memory: %s)',
+    async (keepalive, timeoutMs, hasRoom) => {
+      using _memory = jest.spyOn(MessageMemory.prototype, 'mayStall').mockReturnValue(hasRoom)
+      const one = await (await startServices()).broker({ drainTimeoutMs: 3_000 })
+      await storeRetained(one, 300, 0, 'x'.repeat(2_000))
+      const sub = await one.connect('sub', { ...clean, keepalive })
+      const pingFor = async (ms: number) => {
+        for (; ms > 0 && one.errors.length === 0; ms -= 500, await sleep(500)) sub.send({ cmd: 'pingreq' })
+      }
+      sub.socket.pause()
+      sub.send(subscribe('d/#', 0))
+      await pingFor(timeoutMs - 500)
+      expect(one.errors).toEqual([])
+      await pingFor(2_000)
+      expect(one.errors).toContain('drain timeout')
+    },
+  )
+
+  test('a late acknowledgement restarts the whole time that a socket may stay full', async () => {
     const one = await (await startServices()).broker({ drainTimeoutMs: 3_000 })
-    await storeRetained(one, 300, 0, 'x'.repeat(2_000))
-    const sub = await one.connect('sub', { ...clean, keepalive })
-    const pingFor = async (ms: number) => {
-      for (; ms > 0 && one.errors.length === 0; ms -= 500, await sleep(500)) sub.send({ cmd: 'pingreq' })
-    }
+    await storeRetained(one, 300, 1, 'x'.repeat(2_000))
+    const sub = await (await one.connect('sub', { keepalive: 20 }, ['publish'])).subscribe('d/0', 1)
+    const [first] = await sub.expect('publish')
     sub.socket.pause()
-    sub.send(subscribe('d/#', 0))
-    await pingFor(timeoutMs - 500)
+    sub.send(subscribe('d/#', 1))
+    await sleep(20_000)
+    sub.send({ cmd: 'puback', messageId: first!.messageId })
+    await sleep(29_000)
+    sub.send({ cmd: 'pingreq' })
     expect(one.errors).toEqual([])
-    await pingFor(2_000)
+    await sleep(2_000)
     expect(one.errors).toContain('drain timeout')
   })
 
