@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals'
+import { limits } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { writeOf } from '../src/client-writes.ts'
 import { commands } from '../src/commands/table.ts'
@@ -29,7 +30,8 @@ test('the coprocessor reports what the definitions declare', () => {
   expect(namesOf((kind) => service.isAtomic(kind))).toBe('batch txn')
   expect(namesOf((kind) => service.isUrgent(kind))).toBe('prepare decide abort finish')
   expect(namesOf((kind) => service.isBackgroundCommand(kind))).toBe('expire abort registerFeed dropFeed')
-  expect(namesOf((kind) => service.weight(kind, empty) > 0)).toBe('compareAndSet increment')
+  expect(namesOf((kind) => service.weight(kind, empty) > 0)).toBe('delete compareAndSet increment')
+  expect(limits.entryWeightMax / service.weight(KvCommand.delete, empty)).toBe(limits.removeKeysMax)
   expect(namesOf((kind) => !service.freesSpace(kind, empty))).toBe('put compareAndSet increment')
   expect(service.freesSpace(KvCommand.batch, v1.BatchRequest.encode({ ops: [{ put: { key } }] }).finish())).toBe(false)
   expect(service.check(99, empty)).toMatchObject({ code: 'BadRequest', message: 'kv.store has no command 99' })

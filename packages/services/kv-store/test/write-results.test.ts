@@ -1,8 +1,10 @@
 /** What puts and deletes report, on simulated nodes. */
 import { inspect } from 'node:util'
 import { expect } from '@jest/globals'
+import { v1 } from '@base-kv/protocol'
 import { type NodeCluster, noBalancers, startNodes, test } from '@base-kv/sim/nodes'
 import { until } from '@base-kv/test-kit'
+import { encodePutReply } from '../src/put-reply.ts'
 
 async function start(level: number): Promise<NodeCluster> {
   const cluster = await startNodes(1, { settings: noBalancers, latencyMs: 1, level })
@@ -20,6 +22,13 @@ test('each put reports the revision of its key', async () => {
   ])
   const entries = await Array.fromAsync(client.scan({ metadata: true }))
   expect(results).toEqual(entries.map(({ revision }) => ({ revision })))
+})
+
+test('the reply to a put is encoded as protobufjs would, at every length', () => {
+  for (let bits = 1; bits <= 53; bits++) {
+    for (const revision of [2 ** (bits - 1), 2 ** bits - 1])
+      expect([...encodePutReply(revision)]).toEqual([...v1.PutReply.encode({ revision }).finish()])
+  }
 })
 
 test('of concurrent deletes, exactly one finds the key, even if its value is empty', async () => {

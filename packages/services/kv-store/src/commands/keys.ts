@@ -3,6 +3,7 @@ import { type KvError, sameBytes } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { replayLevels } from '@base-kv/range'
 import { checkKey, checkValue, EMPTY, KvCommand, type KvLimits, type Sized } from '../kv-commands.ts'
+import { encodePutReply } from '../put-reply.ts'
 import { putSizes, readKey, readPut } from '../request-readers.ts'
 import { toKey } from '../spans.ts'
 import { type Applying, claimFirstKey, type Command, onlyFirstKey, refuseWrite, writesFirstKey } from './command.ts'
@@ -35,7 +36,7 @@ export const keyCommands: readonly Command[] = [
       const refusal = refuseWrite(range, key)
       if (refusal) return refusal
       const revision = put(range, key, value)
-      return range.state.level < replayLevels.writeResults ? EMPTY : v1.PutReply.encode({ revision }).finish()
+      return range.state.level < replayLevels.writeResults ? EMPTY : encodePutReply(revision)
     },
   },
   {
@@ -44,7 +45,8 @@ export const keyCommands: readonly Command[] = [
     request: { operation: 'delete', routingKey: readKey },
     freesSpace: () => true,
     check: (body) => checkKey(v1.DeleteRequest.decode(body).key),
-    reads: () => 0,
+    // It returns no value, so an entry may hold as many deletes as a Remove has keys.
+    reads: () => 1 / 8,
     readKeys: onlyFirstKey,
     deletedKeys: onlyFirstKey,
     apply(body, range) {
