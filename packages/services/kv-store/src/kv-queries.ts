@@ -117,7 +117,8 @@ const list: readonly Query[] = [
     isBackground: true,
     answer(body, state, replica) {
       const span = toSpan(decode(v1.DeleteRangeRequest, body))
-      return served(replica).whenUnlocked(span, () => listKeyPage(span, state))
+      const { feeds } = served(replica).state
+      return served(replica).whenUnlocked(span, () => listKeyPage(span, state, feeds))
     },
   },
   {

@@ -104,6 +104,14 @@ test('a watch gets one event for each key, also if another caller deletes one fi
   expect(deleted).toEqual(keys)
 })
 
+test('a page of watched keys is shorter', async () => {
+  const { client } = await start(numbered(600))
+  await client.watch({ prefix: 'p/' }).ready
+  const progress: number[] = []
+  await client.deleteRange({ prefix: 'p/' }, { onProgress: (count) => progress.push(count) })
+  expect(progress).toEqual([512, 600])
+})
+
 test.each([0, 5])('it waits for a transaction that locks key %i after the listing', async (at) => {
   const keys = numbered(10)
   const cluster = await start(keys)

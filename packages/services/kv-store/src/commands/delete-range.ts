@@ -11,13 +11,16 @@ import { Caller } from '../caller.ts'
 import { checkKey, EMPTY, KV_STORE, KvCommand, KvQuery, outside, overLimit } from '../kv-commands.ts'
 import { LastDecoded } from '../last-decoded.ts'
 import { preferringRecorded } from '../recorded-reply.ts'
-import { END, holds, type Span, successor, toBoundary, toKey, toSpan } from '../spans.ts'
+import { END, holds, overlaps, type Span, successor, toBoundary, toKey, toSpan } from '../spans.ts'
+import type { Feeds } from '../watch/feeds.ts'
 import { type Applying, type Command, FROM_NODE, NO_KEYS, refuseWrite } from './command.ts'
 
 /** The feature level that has this command. */
 const LEVEL = 6
 /** Storage bounds the values that each read passes, so this bounds the time that a page of large values takes. */
 const READS_MAX = 4
+/** A watched key is read and recorded, so a full page of them would hold up the range's other writes. */
+const WATCHED_KEYS_MAX = 512
 
 const pages = new LastDecoded((body) => v1.KeyPage.decode(body))
 const keysOf = (body: Uint8Array): string[] => pages.decode(body).keys.map(toKey)
@@ -78,7 +81,7 @@ export function deletePage(gateway: Gateway, request: GatewayRequest, reply: Gat
  * Answers `KvQuery.keyPage` with the body of the command.
  * @throws KvError
  */
-export async function listKeyPage(asked: Span, state: RangeReader): Promise<Uint8Array> {
+export async function listKeyPage(asked: Span, state: RangeReader, feeds: Feeds): Promise<Uint8Array> {
   if (state.level < LEVEL) throw unknownKind(KV_STORE, 'query', KvQuery.keyPage)
   const range = toSpan(state.boundary)
   if (!holds(range, asked.start)) throw outside()
@@ -88,7 +91,8 @@ export async function listKeyPage(asked: Span, state: RangeReader): Promise<Uint
   if (asked.start >= asked.end) return answer(END)
   await using view = state.readView(toBoundary(asked))
   await using iterator = view.scan('user', { ...toBoundary(asked), keysOnly: true })
-  const keysMax = Math.min(limits.scanPageKeysMax, limits.batchOpsMax)
+  const isWatched = feeds.all.some(({ watched }) => overlaps(watched, asked))
+  const keysMax = Math.min(limits.scanPageKeysMax, isWatched ? WATCHED_KEYS_MAX : limits.batchOpsMax)
   for (let reads = 0, bytes = 0; reads < READS_MAX && keys.length < keysMax && bytes < limits.scanPageBytes; reads++) {
     const pairs = await iterator.next({ pairs: keysMax - keys.length })
     // The deletion ends here, so that it does not follow a writer that keeps appending keys.
