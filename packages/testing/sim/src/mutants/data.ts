@@ -213,7 +213,7 @@ export const dataMutants: readonly Mutant[] = [
       {
         package: 'kv-store',
         file: 'commands/lifetimes.ts',
-        find: 'readEntry(pairs, key)?.revision !== revision',
+        find: 'entry?.revision !== revision',
         replace: 'false',
       },
     ],
