@@ -1,8 +1,8 @@
 /** What puts and deletes report, on simulated nodes. */
 import { inspect } from 'node:util'
-import { expect } from '@jest/globals'
+import { expect, jest } from '@jest/globals'
 import { v1 } from '@base-kv/protocol'
-import { type NodeCluster, noBalancers, startNodes, test } from '@base-kv/sim/nodes'
+import { type NodeCluster, noBalancers, sleep, startNodes, test } from '@base-kv/sim/nodes'
 import { until } from '@base-kv/test-kit'
 import { encodePutReply } from '../src/put-reply.ts'
 
@@ -36,6 +36,17 @@ test('of concurrent deletes, exactly one finds the key, even if its value is emp
   await client.put('a', '')
   const results = await Promise.all([client.delete('a'), client.delete('a'), client.delete('absent')])
   expect(results).toEqual([{ found: true }, { found: false }, { found: false }])
+})
+
+test('a delete reads its value once, also to take it out of the expiry index', async () => {
+  const { client, nodes } = await start(6)
+  await client.put('a', '1', { ttlMs: 60_000 })
+  // Until a new leader has caught up with expiry, it also checks whether the key is overdue.
+  await sleep(10_000)
+  const { machine, range } = nodes[0]!
+  using reads = jest.spyOn(machine.process!.storage!.data.range(range.id), 'getStored')
+  expect(await client.delete('a')).toEqual({ found: true })
+  expect(reads.mock.calls.filter(([space]) => space === 'user')).toHaveLength(1)
 })
 
 test('a retry gets the result of the attempt whose reply was lost', async () => {

@@ -6,6 +6,7 @@ import { checkKey, checkValue, EMPTY, KvCommand, type KvLimits, type Sized } fro
 import { encodePutReply } from '../put-reply.ts'
 import { putSizes, readKey, readPut } from '../request-readers.ts'
 import { toKey } from '../spans.ts'
+import { readEntry } from '../state/entry.ts'
 import { type Applying, claimFirstKey, type Command, onlyFirstKey, refuseWrite, writesFirstKey } from './command.ts'
 
 const ONE_KEY = {
@@ -54,9 +55,11 @@ export const keyCommands: readonly Command[] = [
       const key = toKey(v1.DeleteRequest.decode(body).key)
       const refusal = refuseWrite(range, key)
       if (refusal) return refusal
-      const reply = state.level < replayLevels.writeResults ? EMPTY : pairs.get(key) ? FOUND : NOT_FOUND
-      state.delete(pairs, key, state.advance())
-      return reply
+      const reports = state.level >= replayLevels.writeResults
+      const old = reports ? readEntry(pairs, key) : undefined
+      state.delete(pairs, key, state.advance(), false, old)
+      if (!reports) return EMPTY
+      return old ? FOUND : NOT_FOUND
     },
   },
   {
