@@ -11,6 +11,7 @@ import time
 import uuid
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
+from urllib.parse import urlsplit
 
 import grpc
 from basekv.v1 import kv_pb2 as pb
@@ -33,11 +34,17 @@ TRANSIENT_RESULTS = {pb.TRY_LATER, pb.BAD_VERSION, pb.OUTCOME_UNKNOWN}
 
 
 def connect(endpoints: Iterable[str]) -> grpc.Channel:
-    """Opens one channel to all nodes, each given as "host:port"."""
-    pairs = (endpoint.strip().rsplit(":", 1) for endpoint in endpoints)
+    """Opens one channel to all nodes, each given as "host", "host:port" or "http://host:port"."""
     # A target with several addresses takes no names. For one name with an address
     # for each node, use the target "dns:///NAME:PORT".
-    addresses = ",".join(f"{socket.gethostbyname(host)}:{port}" for host, port in pairs)
+    addresses = []
+    for endpoint in endpoints:
+        url = urlsplit("//" + endpoint.strip().removeprefix("http://"))
+        # The name of a stopped container does not resolve. This channel will not use that node.
+        with suppress(socket.gaierror):
+            addresses.append(f"{socket.gethostbyname(url.hostname)}:{url.port or 7701}")
+    if not addresses:
+        raise ConnectionError("none of the endpoints has an IPv4 address")
     options = {
         # The default policy can wait long for a frozen node, which still accepts connections.
         "grpc.lb_policy_name": "round_robin",
@@ -50,7 +57,7 @@ def connect(endpoints: Iterable[str]) -> grpc.Channel:
         "grpc.http2.max_pings_without_data": 0,
         "grpc.max_receive_message_length": -1,
     }
-    return grpc.insecure_channel(f"ipv4:{addresses}", list(options.items()))
+    return grpc.insecure_channel("ipv4:" + ",".join(addresses), list(options.items()))
 
 
 def is_transient(error: grpc.RpcError) -> bool:

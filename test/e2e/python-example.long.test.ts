@@ -69,6 +69,23 @@ withPython('with a cluster', () => {
     expect(printed).toBe('users: 10000\nvisits: 1\nwatched: example/reports/latest = 1 visits\n')
   })
 
+  test('it takes each form of BASE_KV_ENDPOINTS, and starts although the name of a stopped node does not resolve', async () => {
+    const code = `
+import socket, grpc
+from examples.python.client import connect
+def resolve(host):
+    if host == "stopped": raise socket.gaierror()
+    return f"ip-{host}"
+socket.gethostbyname = resolve
+grpc.insecure_channel = lambda target, options: target
+print(connect(["a", " b:7702", "stopped:7701", "http://c:7703"]))
+try: connect(["stopped"])
+except ConnectionError as error: print(error)`
+    expect(await run('python3', '-c', code)).toBe(
+      'ipv4:ip-a:7701,ip-b:7702,ip-c:7703\nnone of the endpoints has an IPv4 address\n',
+    )
+  })
+
   test('its functions go on, and lose and repeat nothing, while each node freezes and the leader is killed', async () => {
     const { cwd, env } = options()
     const child = spawn('python3', [join(root, 'test/harness/python_example_load.py'), cluster.endpoints.join()], {
