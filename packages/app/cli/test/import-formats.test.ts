@@ -332,6 +332,7 @@ describe('JSON records', () => {
     ['{"id":""}', /the key is empty/, { prefix: 'user/' }],
     ['{"id":1,"id":2}', /appears twice/],
     [`{"total":1,"users":[${ADA}]}`, /in the array "users"/],
+    [`{"ada":${ADA},"bob":${BOB}}`, /replace --key-field with --from json --nested json/],
     [`[${ADA},1]`, /item 2: not a JSON object/],
     ['{"id":1}\n{"id":"1"}', /line 2: the key "1" has another value on line 1.*--last-wins/],
     ['id,name\n1,Ada', /--from csv/],

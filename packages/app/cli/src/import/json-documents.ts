@@ -37,13 +37,15 @@ function noKey(place: string, record: JsonObject, path: string): Error {
       `correct the record, or give --key-field another field${inner.length > 0 ? `, such as ${quotedList(inner)}` : ''}`,
     )
   }
+  return invalid(place, `the record has no field ${quoted(path)}`, missingFieldHint(record, path))
+}
+
+function missingFieldHint(record: JsonObject, path: string): string {
   const names = Object.keys(record)
-  const list = names.find((name) => Array.isArray(record[name]) && member(record[name][0], path) !== undefined)
-  return invalid(
-    place,
-    `the record has no field ${quoted(path)}`,
-    list === undefined
-      ? `add the field, or give --key-field another one${names.length > 0 ? `; this record has ${quotedList(names)}` : ''}`
-      : `if the records are in the array ${quoted(list)}, import only that array`,
-  )
+  const hasField = (json: unknown): boolean => member(json, path) !== undefined
+  const list = names.find((name) => Array.isArray(record[name]) && hasField(record[name][0]))
+  if (list !== undefined) return `if the records are in the array ${quoted(list)}, import only that array`
+  if (names.length > 1 && Object.values(record).every(hasField))
+    return 'to store each member of this object under its name, replace --key-field with --from json --nested json'
+  return `add the field, or give --key-field another one${names.length > 0 ? `; this record has ${quotedList(names)}` : ''}`
 }
