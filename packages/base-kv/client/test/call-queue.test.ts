@@ -85,3 +85,16 @@ test('the age of a long-lived call does not make the next one look hopeless', as
   release()
   await expect(next).resolves.toBeInstanceOf(Function)
 })
+
+test.each([
+  ['an outage', 20, 3_000],
+  ['one slow call', 1, 600_000],
+])('%s does not make the waiting calls look hopeless', async (_, slowCount, slowMs) => {
+  const { time, queue } = start({ countMax: slowCount })
+  const slow = await Promise.all(Array.from({ length: slowCount }, () => queue.enter(slowMs)))
+  time.advance(slowMs - 100)
+  const waiting = Array.from({ length: 100 }, () => queue.enter(2_000).then((release) => release()))
+  time.advance(100)
+  for (const release of slow) release()
+  expect((await Promise.allSettled(waiting)).filter(({ status }) => status === 'rejected').length).toBe(0)
+})

@@ -11,8 +11,7 @@ import { Alarm, type Wheel } from './wheel.ts'
 
 /** A call starts only if it has this many times the duration of recent calls left. */
 const TIME_MARGIN = 1.5
-/** The weight of the latest call in the average duration. */
-const SMOOTHING = 1 / 8
+const NO_SAMPLES = [0, 0] as const
 
 export interface CallQueueOptions {
   /** The calls in the plural, for error messages. */
@@ -67,14 +66,24 @@ export class CallQueue {
   #last: Place | undefined
   #waitingCount = 0
   #waitingBytes = 0
-  /** The average duration of the calls that have ended since the queue was last empty. */
-  #durationMs = 0
+  /**
+   * The durations of the two latest sampled calls since the queue was last empty. Sampled calls do not overlap, so an outage or
+   * one slow call lengthens only one of them.
+   */
+  #samplesMs: readonly [number, number] = NO_SAMPLES
+  /** When the latest sampled call ended. */
+  #sampledMs = Number.NEGATIVE_INFINITY
   #isStartScheduled = false
 
   constructor(options: CallQueueOptions, deps: CallQueueDeps) {
     this.#options = options
     this.#bytesMax = options.bytesMax ?? Infinity
     this.#deps = deps
+  }
+
+  /** Whether no call is running or waiting. */
+  get isEmpty(): boolean {
+    return this.#runningCount === 0 && this.#first === undefined
   }
 
   /** Takes room if the call need not wait. The caller must then `release` it. */
@@ -110,7 +119,10 @@ export class CallQueue {
     this.#runningCount--
     this.#runningBytes -= bytes
     if (this.#first === undefined) return
-    if (!this.#options.isLongLived) this.#durationMs += (this.#deps.nowMs() - startMs - this.#durationMs) * SMOOTHING
+    if (!this.#options.isLongLived && startMs >= this.#sampledMs) {
+      this.#sampledMs = this.#deps.nowMs()
+      this.#samplesMs = [this.#samplesMs[1], this.#sampledMs - startMs]
+    }
     if (this.#isStartScheduled) return
     this.#isStartScheduled = true
     // The caller may be iterating over the calls of a connection, which a new call would change.
@@ -164,7 +176,7 @@ export class CallQueue {
 
   #startWaiting(): void {
     this.#isStartScheduled = false
-    const earliestEndMs = this.#deps.nowMs() + TIME_MARGIN * this.#durationMs
+    const earliestEndMs = this.#deps.nowMs() + TIME_MARGIN * Math.min(...this.#samplesMs)
     for (let place = this.#first; place && !this.#isFull; place = this.#first) {
       if (place.call.deadlineMs <= earliestEndMs) {
         this.#refuse(place)
@@ -193,7 +205,7 @@ export class CallQueue {
     this.#waitingCount--
     this.#waitingBytes -= place.call.bytes
     this.#deps.wheel.cancel(place)
-    if (this.#first === undefined) this.#durationMs = 0
+    if (this.#first === undefined) this.#samplesMs = NO_SAMPLES
   }
 
   #overloaded(consequence: string): KvError {
