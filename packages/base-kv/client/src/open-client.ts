@@ -339,7 +339,7 @@ class ClusterClient implements SnapshotClient {
     const timeoutMs = given ?? this.#settings.timeoutMs
     const timed = { ...options, timeoutMs, isFixed: given !== undefined, watchedRange }
     const sinceMs = router.nowMs
-    using _ = { [Symbol.dispose]: await router.queues.calls.enter(timeoutMs) }
+    using _ = { [Symbol.dispose]: await router.queues.calls.enter('management', timeoutMs) }
     timed.timeoutMs = Math.max(1, timeoutMs - Math.floor(router.nowMs - sinceMs))
     return await call(router, timed)
   }

@@ -109,7 +109,7 @@ test.each(['count', 'describe'] as const)(
 test('scans whose consumers are busy leave room for further scans', async () => {
   const { client } = await start()
   await client.put('k', 'v')
-  const scans = times(limits.clientCallsMax + 1, () => client.scan()[Symbol.asyncIterator]())
+  const scans = times(limits.clientRangeCallsMax + 1, () => client.scan()[Symbol.asyncIterator]())
   await Promise.all(scans.map((scan) => scan.next()))
   expect(await client.count()).toBe(1)
 }, 60_000)

@@ -35,8 +35,9 @@ export const limits = {
   watchesMax: 10_000,
   /** Watches and other long-lived streams that one client has open. */
   clientStreamsMax: 10_000,
-  /** Scans and unary calls of one client that await their first reply. A node allows as many calls on a new connection. */
-  clientCallsMax: 256,
+  /** Scans and unary calls of one client that await their first reply, in total and for one range. */
+  clientCallsMax: 2_048,
+  clientRangeCallsMax: 256,
   /** Calls that wait in one queue of a client, and the size of their requests. */
   clientWaitingMax: 500_000,
   clientWaitingBytesMax: 1024 * MIB,

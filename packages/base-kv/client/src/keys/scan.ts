@@ -168,8 +168,8 @@ async function* streamedPages(
   let release: (() => void) | undefined
   using _ = { [Symbol.dispose]: () => release?.() }
   while (!isEmptySpan(rest)) {
-    release ??= await router.queues.calls.enter(leftMs(), signal)
     const first = reverse ? lastKeyBefore(rest.end) : rest.start
+    release ??= await router.enterRange(first, leftMs(), signal)
     const node = await abortable(router.reach(first, isStale, leftMs()), signal)
     const part = intersect(rest, router.routeOf(first)?.boundary ?? wholeKeySpace) ?? rest
     const scan = { ...part, ...flags, limit: left === Infinity ? 0 : left, consistency }

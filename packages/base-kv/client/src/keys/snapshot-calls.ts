@@ -83,7 +83,7 @@ export class SnapshotCalls {
     const leftMs = (): number => Math.max(1, sinceMs + timeoutMs - router.nowMs)
     for (let refusal: KvError | undefined; ;) {
       // Renewals and closes do not wait. The nodes' limit on open snapshots bounds their number.
-      const release = method === 'OpenSnapshot' ? await router.queues.calls.enter(leftMs(), signal) : () => {}
+      const release = method === 'OpenSnapshot' ? await router.enterRange(key, leftMs(), signal) : () => {}
       using _ = { [Symbol.dispose]: release }
       const node = await abortable(router.reach(key, false, leftMs()), signal)
       const call = node.unary(`/basekv.v1.KV/${method}`, request, leftMs())

@@ -1,6 +1,7 @@
 /** A client's limits on concurrent calls. Each kind has its own queue, so that a backlog of one does not delay the others. */
 import { limits } from '@base-kv/base'
 import { CallQueue, type CallQueueDeps } from './call-queue.ts'
+import { RangeCallQueue } from './range-call-queue.ts'
 
 export interface CallQueues {
   /** Requests on the pipelines, except for renewals. */
@@ -10,7 +11,7 @@ export interface CallQueues {
    * Requests that need an HTTP/2 stream of their own, until their first reply. HTTP/2 would queue them too, but nghttp2 takes
    * more than 5,000 waiting frames for a flood, and closes the connection.
    */
-  readonly calls: CallQueue
+  readonly calls: RangeCallQueue
   /** Watches, and calls that wait for a lock or a turn. Each keeps its room across reconnections. */
   readonly longStreams: CallQueue
 }
@@ -25,7 +26,7 @@ export function callQueues(inFlightMax: number, deps: CallQueueDeps): CallQueues
   return {
     operations: new CallQueue({ noun: 'operations', countMax: inFlightMax, bytesMax: limits.pendingBytesMax }, deps),
     renewals: new CallQueue({ noun: 'renewals', countMax: inFlightMax, bytesMax: limits.pendingBytesMax }, deps),
-    calls: new CallQueue({ noun: 'scans and similar calls', countMax: limits.clientCallsMax }, deps),
+    calls: new RangeCallQueue(deps),
     longStreams: new CallQueue(longStreams, deps),
   }
 }

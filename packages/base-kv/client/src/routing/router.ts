@@ -7,7 +7,7 @@
 import { isRetryableIfIdempotent, KvError, type Random } from '@base-kv/base'
 import type { Route } from '@base-kv/landscape'
 import { v1 } from '@base-kv/protocol'
-import { cancelled, cancelledWrite, notStarted, onAbort } from '../abort.ts'
+import { abortable, cancelled, cancelledWrite, notStarted, onAbort } from '../abort.ts'
 import { AddressBook, type Introduction } from '../connections/address-book.ts'
 import { backOffMs, operationBackoff } from '../back-off.ts'
 import type { CallQueue } from './call-queue.ts'
@@ -155,6 +155,14 @@ export class Router implements NodeOwner, OperationOwner {
 
   #queueOf({ isRenewal }: Operation): CallQueue {
     return isRenewal ? this.queues.renewals : this.queues.operations
+  }
+
+  /** Waits for room in `CallQueues.calls` for a call to the range of `key`. See `CallQueue.enter`. */
+  async enterRange(key: Uint8Array | null, timeoutMs: number, signal?: AbortSignal): Promise<() => void> {
+    const deadlineMs = this.nowMs + timeoutMs
+    // The first connection brings the routes.
+    if (!this.#someNodeIs('open') && !signal?.aborted) await abortable(this.reach(key, false, timeoutMs), signal)
+    return this.queues.calls.enter(this.routeOf(key)?.rangeId ?? 'unrouted', deadlineMs - this.nowMs, signal)
   }
 
   /** Resolves to a connected node, preferably the leader for `key`. */
