@@ -75,6 +75,7 @@ export const slowUnitFiles: readonly string[] = [
   ...filesIn('packages/mqtt/dist-worker/test', ['routes', 'spread']),
   ...filesIn('packages/services/kv-store/test', [
     'coordination',
+    'expiry-sweeper',
     'resumed-scans',
     'snapshots',
     'span-transactions',

@@ -279,7 +279,7 @@ describe('failures and their outcomes', () => {
     await until(() => cluster.nodes[0]!.ops >= before + 2)
     cluster.moveLeader(1)
     for (const end of ends) end()
-    expect(await writes).toEqual([undefined, { succeeded: true }])
+    expect(await writes).toEqual([{}, { succeeded: true }])
     expect(cluster.applied).toEqual(['1', '2'])
   })
 

@@ -146,8 +146,9 @@ describe('lost or corrupt data', () => {
 
     test.each(['leader', 'follower'])('a %s that finds corruption while applying is replaced', async (who) => {
       const c = await start(3)
-      await put(c, 'corrupt', '1')
       const leader = await c.leader()
+      // After entries with a single command, the next command would get an entry of its own.
+      await Promise.all(['a', 'b', 'corrupt'].map((key) => putAt(leader, key, '1')))
       const corrupt = who === 'leader' ? leader : c.follower(leader)
       const { replica } = corrupt.range.self
       failing.add(corrupt.name)

@@ -238,13 +238,14 @@ describe('a lagging store', () => {
     await putLetters(c)
     const { node: leader, range: left } = await c.leaderOf('a')
     const late = c.follower(leader)
+    const { ver } = left
     c.filter = starve(late, left.id)
     const right = await splitAt(c, 'm')
     await put(c, 'z', '2')
     await until('it has installed a snapshot of the right half', () => late.store.range(right)?.boundary)
     expect(late.rangeAt('z')!.id).toBe(right)
     expect(late.rangeAt('a')!.id).toBe(left.id)
-    expect(late.store.range(left.id)!.ver).toEqual({ high: 0, low: 0 })
+    expect(late.store.range(left.id)!.ver).toEqual(ver)
     await put(c, 'y', '2')
     c.filter = () => true
     expect(await converged(c)).toEqual(letters.map((key) => `${key}=${key === 'z' || key === 'y' ? 2 : 1}`))

@@ -7,7 +7,8 @@ import { noBalancers, putAt, sleep, startNodes, test } from '../src/scripted/nod
 import { requestTableOf } from '../src/stores/limits.ts'
 
 test('a few writes fill a shrunken request table', async () => {
-  const c = await startNodes(1, { settings: noBalancers, limits: requestTableOf(8) })
+  // At level 5, only the request table remembers an idempotency key.
+  const c = await startNodes(1, { settings: noBalancers, limits: requestTableOf(8), level: 5 })
   const { admin } = c.named('n1')
   const request = { method: 'POST', headers: { 'idempotency-key': 'one' }, body: '{"key":"a"}' }
   const increment = async () => (await admin.request<{ value: number }>('/increment', request)).json.value

@@ -209,5 +209,6 @@ export async function startStores(count: number, options: StoreClusterOptions = 
   await cluster.nodes[0]?.store.bootstrap(cluster.nodes.map((node) => node.id))
   await cluster.leader()
   await until('every store has the range', () => cluster.nodes.every((node) => node.hasRange && node.range.confirmed))
+  await until('the range has its level', () => cluster.nodes.every(({ range, store }) => range.level >= store.level))
   return cluster
 }
