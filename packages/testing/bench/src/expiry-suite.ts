@@ -129,7 +129,7 @@ export async function runExpiryBench(
   if (baseline !== undefined) checkCheckout(baseline)
   await using run = beginRun(signal)
   const system = await startOurs(run.children, baseline ?? CLONE)
-  await system.close()
+  using _leaderClient = system.client
   using client = openClient({ endpoints: system.endpoints, timeoutMs: TIMEOUT_MS, unreachablePatienceMs: TIMEOUT_MS })
   const idle = await idleShare(system)
   const lease = await client.lease({ ttlMs: HOUR_MS, keepAlive: false })
