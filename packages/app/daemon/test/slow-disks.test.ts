@@ -92,9 +92,10 @@ describe.each([600, 2_000])('when every sync takes %i ms', (syncMs) => {
   })
 
   test('a transaction across ranges succeeds over HTTP', async () => {
-    const c = await startSlow(syncMs, { settings: noBalancers })
+    const c = await startNodes(3, { settings: noBalancers })
     await splitAt(c, 'm')
     await c.client.put('z', 'elected')
+    for (const node of c.nodes) node.disk.slow(syncMs)
     const body = JSON.stringify({ writes: ['a', 'z'].map((key) => ({ put: { key, value: 'both' } })) })
     const headers = { 'content-type': 'application/json' }
     expect(await (await c.leader()).admin.request('/txn', { method: 'POST', headers, body })).toMatchObject({
