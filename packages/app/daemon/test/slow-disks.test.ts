@@ -96,6 +96,8 @@ describe.each([600, 2_000])('when every sync takes %i ms', (syncMs) => {
     await splitAt(c, 'm')
     await c.client.put('z', 'elected')
     for (const node of c.nodes) node.disk.slow(syncMs)
+    // The timeout of an HTTP request depends on the syncs that its node has measured.
+    for (const key of 'azaz') await c.client.put(key, 'slow')
     const body = JSON.stringify({ writes: ['a', 'z'].map((key) => ({ put: { key, value: 'both' } })) })
     const headers = { 'content-type': 'application/json' }
     expect(await (await c.leader()).admin.request('/txn', { method: 'POST', headers, body })).toMatchObject({
