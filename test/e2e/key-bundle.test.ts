@@ -63,7 +63,9 @@ test.each([
   ['renew greeting', 1],
 ])('%s gives the same result from the bundle as from the modules', async (line, code) => {
   const [bundled, modules] = await Promise.all([baseKv(line), runScript('dist/app/cli/main.mjs', line)])
-  expect(bundled).toEqual(modules)
+  // Each of two puts reports a revision of its own.
+  const same = (result) => (line.startsWith('put') ? { ...result, stdout: result.stdout.replace(/\d+/, 'N') } : result)
+  expect(same(bundled)).toEqual(same(modules))
   expect(bundled.code).toBe(code)
 })
 
