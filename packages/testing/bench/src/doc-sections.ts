@@ -10,6 +10,7 @@ import { type DefaultsResults, defaultsTable } from './defaults-suite.ts'
 import { diskDetailTables, diskRateTable, diskSetting } from './disk/disk-report.ts'
 import type { DiskResults } from './disk/disk-suite.ts'
 import { type DistanceResults, distanceTable } from './distance/distance-suite.ts'
+import { type ExpiryResults, expiryTable } from './expiry-suite.ts'
 import { type FailoverResults, failoverTable } from './failover-suite.ts'
 import { type FillResults, fillTable } from './fill-suite.ts'
 import { fleetTable } from './fleet/fleet-report.ts'
@@ -151,6 +152,7 @@ const resultSections: Readonly<Record<string, Section>> = {
   elastic: section<ElasticResults>('elastic', (results) => [elasticTable(results)]),
   data: section('data', comparisonTables),
   transactions: section('transactions', comparisonTables),
+  expiry: section<ExpiryResults>('expiry', (results) => [expiryTable(results)]),
   overload: section<OverloadResults>('overload', (results) => [overloadTable(results)]),
   'catch-up': section('snapshot', (results) => [catchUpTable(results)]),
   backup: section<BackupResults>('backup', (results) => backupTables(results).map(withoutTargets)),
