@@ -4,6 +4,9 @@
  * Each gRPC call allocates many short-lived objects, so the young generation is large from the start. It is collected on the main
  * thread, which then never waits for a helper thread on a busy core. The old generation's growth is limited to bound peak memory.
  *
+ * Buffers count towards that growth. Otherwise V8 gives them a small limit of their own, and large values cause one full collection
+ * after another. Dead buffers then stay longer, for which a memory limit below 512 MiB has no room.
+ *
  * malloc holds all buffers. It uses two arenas instead of one per thread, and returns large buffers to the system at once. It keeps
  * up to 32 MiB of other freed memory, because page faults are expensive on virtual machines.
  *
@@ -30,6 +33,7 @@ export function nodeProcess(limitBytes: number | null = memoryLimitBytes()): Nod
       `--initial-old-space-size=${128 / divisor}`,
       '--no-parallel-scavenge',
       `--heap-growing-percent=${Math.max(30, 150 / divisor)}`,
+      ...(limitMib >= 512 ? ['--external-memory-accounted-in-global-limit'] : []),
     ],
     environment: {
       UV_THREADPOOL_SIZE: '24',
