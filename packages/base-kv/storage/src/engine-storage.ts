@@ -29,6 +29,8 @@ import type {
 import type { Engine, EngineSlice, LogEngine } from './engine.ts'
 import type { RangeData } from './data/data-port.ts'
 import { describeReplica, reconcile } from './recovery.ts'
+import type { ValueDisk } from './values/value-disk.ts'
+import { VALUE_FILE_SIZES, ValueSeparation } from './values/value-separation.ts'
 
 const SEGMENTS_MAX = 256
 
@@ -50,6 +52,8 @@ export interface Disk {
 export interface Engines {
   readonly log: LogEngine
   readonly data: Engine
+  /** Without it, all values stay in the engines. */
+  readonly values?: ValueDisk | undefined
 }
 
 interface Parts {
@@ -57,6 +61,7 @@ interface Parts {
   readonly disk: Disk
   readonly deps: StorageDeps
   readonly poison: Poison
+  readonly values: ValueSeparation | null
   readonly log: GroupLogStore
   readonly data: BufferedDataStore
   readonly found: readonly FoundRange[]
@@ -91,14 +96,26 @@ export class EngineStorage implements Storage {
     if (tail !== null) await disk.recordCorruption(allReasons)
     const poison = new Poison(options.onPoison)
     const guarded = stopOnFailedReads(engines, poison)
-    const logs = await recoverLogs(guarded.log)
+    const values = engines.values
+      ? await ValueSeparation.open(options, {
+          ...deps,
+          engines: guarded,
+          disk: engines.values,
+          poison,
+          space: disk.space,
+        })
+      : null
+    values?.setLevel(disk.identity.level ?? 1)
+    const whole = values?.engines ?? guarded
+    const sizes = options.valueFileSizes ?? VALUE_FILE_SIZES
+    const logs = await recoverLogs(whole.log)
     const stored = await recoverData(engines.data)
     if (disk.isNew && (logs.logs.size > 0 || stored.ranges.size > 0)) throw missingIdentity()
     const { clock, timers } = deps
-    const log = new GroupLogStore({ engine: guarded.log, poison, clock, number: logNumber, dataNumber }, logs)
+    const log = new GroupLogStore({ engine: whole.log, poison, clock, number: logNumber, dataNumber, sizes }, logs)
     const data = new BufferedDataStore(
       {
-        engine: guarded.data,
+        engine: whole.data,
         poison,
         clock,
         timers,
@@ -107,6 +124,7 @@ export class EngineStorage implements Storage {
         ageMs: options.flushAgeMs ?? limits.flushAgeMaxMs,
         bytesSoft: options.flushBytesSoft ?? limits.flushBytesSoft,
         bytesMax: options.flushBytesMax ?? limits.flushBytesMax,
+        valueBytesMin: sizes.valueBytesMin,
         segmentsMax: options.segmentsMax ?? SEGMENTS_MAX,
         log: deps.log,
       },
@@ -128,7 +146,8 @@ export class EngineStorage implements Storage {
       for (const { range, state, reason } of found) {
         if (state === 'damaged') deps.log.error('a replica is corrupt', { range, reason })
       }
-      return new EngineStorage({ engines: guarded, disk, deps, poison, log, data, found })
+      values?.reclaimer.start()
+      return new EngineStorage({ engines: guarded, disk, deps, poison, values, log, data, found })
     } catch (thrown) {
       await Promise.all([log.stop(), data.stop()])
       throw thrown
@@ -165,6 +184,7 @@ export class EngineStorage implements Storage {
       if (!identity || poison.error) return
       await disk.saveIdentity(identity)
       this.#identity = identity
+      this.#parts.values?.setLevel(this.level)
     }
     this.#savingIdentity = this.#savingIdentity
       .then(save)
@@ -181,6 +201,10 @@ export class EngineStorage implements Storage {
 
   get data(): BufferedDataStore {
     return this.#parts.data
+  }
+
+  get values(): ValueSeparation | null {
+    return this.#parts.values
   }
 
   get found(): readonly FoundRange[] {
@@ -221,7 +245,11 @@ export class EngineStorage implements Storage {
     const compactions = this.#compactions
     compactions.count++
     try {
-      return await this.#parts.disk.compact(slices, (bytes) => (compactions.bytes += bytes))
+      const onStep = (bytes: number): void => void (compactions.bytes += bytes)
+      // Moving a value replaces its reference, so the tables come last.
+      const values = (await this.values?.reclaimer.compact(slices, onStep)) ?? { bytesBefore: 0, bytesAfter: 0 }
+      const tables = await this.#parts.disk.compact(slices, onStep)
+      return { bytesBefore: values.bytesBefore + tables.bytesBefore, bytesAfter: values.bytesAfter + tables.bytesAfter }
     } finally {
       if (--compactions.count === 0) compactions.bytes = 0
     }
@@ -360,11 +388,12 @@ export class EngineStorage implements Storage {
   }
 
   async #close(): Promise<void> {
-    const { engines, log, data, poison } = this.#parts
+    const { engines, values, log, data, poison } = this.#parts
+    if (values) await values.reclaimer.stop()
     if (poison.error === null) await Promise.all([log.flush(), data.flushNow()]).catch(() => {})
     await Promise.all([log.stop(), data.stop()])
     await this.#parts.disk.stopMaintenance()
-    await Promise.all([engines.log.close(), engines.data.close()])
+    await Promise.all([engines.log.close(), engines.data.close(), values?.files.disk.close()])
     await this.#savingIdentity
     await this.#parts.disk.release()
   }

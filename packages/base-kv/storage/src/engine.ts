@@ -10,13 +10,14 @@
 export interface Engine {
   /**
    * The newest written value.
+   * @param keepsReference as in `IterateOptions`
    * @throws KvError Corrupt or StorageFailed
    */
-  get(key: Uint8Array): Uint8Array | undefined
+  get(key: Uint8Array, keepsReference?: boolean): Uint8Array | undefined
   /**
    * Like `get` at some moment before it resolves, without blocking the event loop. Absent if gets never wait for a disk.
    */
-  load?(key: Uint8Array): Promise<Uint8Array | undefined>
+  load?(key: Uint8Array, keepsReference?: boolean): Promise<Uint8Array | undefined>
   /** A new empty batch. */
   batch(): EngineBatch
   /**
@@ -55,9 +56,25 @@ export type Pace = (bytes: number) => Promise<void>
 export interface EngineBatch {
   put(key: Uint8Array, value: Uint8Array): void
   del(key: Uint8Array): void
+  /**
+   * Puts the record that consists of these parts. `write` must follow in the same turn of the event loop. Absent in a
+   * store without value files.
+   */
+  putLarge?(key: Uint8Array, record: LargeRecord): void
   readonly bytes: number
   /** Call it once, with no other write in flight. With `sync`, the batch is durable when resolved. */
   write(options: { readonly sync: boolean }): Promise<void>
+}
+
+/** A record whose value goes to a value file. */
+export interface LargeRecord {
+  /** At most 255 bytes. */
+  readonly head: Uint8Array
+  /** It is not copied, and must never change. */
+  readonly value: Uint8Array
+  readonly tail: Uint8Array
+  /** For the scrub of the data: the CRC-32 of the key and the value. */
+  readonly checksum: number
 }
 
 /** Entries [from, to] of a log. A read stops at a missing entry or at `bytesMax`, but always includes the first. */
@@ -85,8 +102,8 @@ export interface LogEngine {
 }
 
 export interface LogBatch extends EngineBatch {
-  /** Deletes entries [from, to] of a log, if they exist. */
-  delEntries(logId: number, from: number, to: number): void
+  /** Deletes entries [from, to] of a log, if they exist. `bytes` is their approximate size. */
+  delEntries(logId: number, from: number, to: number, bytes: number): void
 }
 
 export interface EngineView extends AsyncDisposable {
@@ -109,6 +126,8 @@ export interface IterateOptions extends EngineSlice {
   readonly jumps?: boolean
   /** Values are not read: each pair has an empty one. */
   readonly keysOnly?: boolean
+  /** A record whose value is in a value file is not read. Its reference (values/reference.ts) is returned instead. */
+  readonly keepsReferences?: boolean
 }
 
 export type Pair = readonly [key: Uint8Array, value: Uint8Array, meta?: PairMeta]
@@ -118,6 +137,8 @@ export interface PairMeta {
   readonly revision: number
   /** The encoded `KeyLifetime` of a pair that expires; less than 64 KiB. */
   readonly attributes: Uint8Array | null
+  /** The size of the value, if a read has left it out. */
+  readonly omittedBytes?: number
 }
 
 /** Options for one call of an iterator's `next`. */

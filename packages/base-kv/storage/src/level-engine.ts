@@ -40,7 +40,7 @@ export class LevelEngine implements Engine {
   readonly tables: TableVerifier
   readonly views: ReadViews
   /** Is told of the deletes in each batch. */
-  deletes: Pick<DeletedSpans, 'count' | 'measure'> | null = null
+  deletes: Pick<DeletedSpans, 'count' | 'add' | 'measure'> | null = null
   onReadError: (() => void) | null = null
   readonly #database: LevelDatabase
   readonly #gaps: Gaps

@@ -15,7 +15,7 @@ import type { Provenance } from './data/provenance.ts'
 import type { Pair } from './engine.ts'
 import type { LogStore } from './log/log-port.ts'
 
-/** Approximate size of a range's tables on disk, before and after a compaction. */
+/** Approximate size of a range's tables and value files, before and after a compaction. */
 export interface Compacted {
   readonly bytesBefore: number
   readonly bytesAfter: number
@@ -194,11 +194,11 @@ export interface Storage {
   /** Permanently marks a replica as corrupt; durable when resolved. */
   markDamaged(range: RangeId, reason: string): Promise<void>
   /**
-   * Compacts the tables of one range, or of all, which frees the space of deleted and overwritten values.
+   * Compacts the tables and value files of one range, or of all, which frees the space of deleted and overwritten values.
    * @throws KvError NotFound, NoSpace (no room for the temporary files), Corrupt, TryLater (shutting down)
    */
   compact(range?: RangeId): Promise<Compacted>
-  /** The size of the tables that `compact` has rewritten so far; 0 while no call is in progress. */
+  /** The size of the files that `compact` has passed so far; 0 while no call is in progress. */
   compactedBytes(): number
   /** The latest measurement. It is refreshed by `checkSpace`, and automatically before the disk could fill up. */
   readonly space: DiskSpace
@@ -209,6 +209,15 @@ export interface Storage {
   readonly poison: KvError | null
   /** Flushes what is pending (unless poisoned), closes both databases, unlocks the folder. */
   close(): Promise<void>
+}
+
+export interface ValueFileSizes {
+  /** A value of at least this size goes to a value file. */
+  readonly valueBytesMin: number
+  /** A batch of the log uses a value file if its large entries have this size, and so are worth a second sync. */
+  readonly logBatchBytesMin: number
+  /** The size at which a file is full. */
+  readonly fileBytes: number
 }
 
 export interface StorageOptions {
@@ -222,14 +231,16 @@ export interface StorageOptions {
   readonly storeId?: StoreId
   /** Rate at which tables are verified in the background; default 8 MiB. */
   readonly scrubBytesPerSecond?: number
-  /** A start verifies all tables of the data if they have at most this size, and otherwise leaves them to the scrub; default 256 MiB. */
+  /** A start verifies the data's tables, and its value files, if they have at most this size, and otherwise leaves them to the scrub; default 256 MiB. */
   readonly verifyAtStartBytesMax?: number
   /** Pause before each scrub pass; default 30 s. */
   readonly scrubPauseMs?: number
-  /** Interval of the check for deleted data to reclaim; default 5 s. */
+  /** Interval of the checks for space to reclaim; default 5 s for tables and 1 s for value files. */
   readonly reclaimCheckMs?: number
   /** Shared by the stores of a node; by default the store has a budget of its own. */
   readonly memory?: MemoryBudget
+  /** Tests lower these, so that small data takes the paths of large data. */
+  readonly valueFileSizes?: ValueFileSizes
   readonly flushAgeMs?: number
   readonly flushBytesSoft?: number
   readonly flushBytesMax?: number

@@ -22,6 +22,10 @@ import { checkConsumedTables } from './raw/consumed-tables.ts'
 import { repairKeyOrder } from './raw/key-order-repair.ts'
 import { KEY_SUFFIX, overlaps, type Table } from './raw/manifest.ts'
 import { TableReader } from './raw/table-reader.ts'
+import { decodeReference, isReference } from './values/reference.ts'
+import { ValueDirectory } from './values/value-directory.ts'
+import type { ValueDisk } from './values/value-disk.ts'
+import { readRecord } from './values/value-files.ts'
 
 const INVALID_BLOCK_TYPE = 0xff
 const PAGE_PAIRS = 256
@@ -46,6 +50,7 @@ export async function* salvageData(directory: string): AsyncGenerator<Salvaged> 
   }
   const { Level } = await loadLevelDb()
   const copy = await mkdtemp(join(tmpdir(), 'base-kv-salvage-'))
+  const values = new ValueDirectory(directory)
   let database: Database | undefined
   try {
     const lost = await copyDatabase(resolve(directory), copy)
@@ -66,17 +71,19 @@ export async function* salvageData(directory: string): AsyncGenerator<Salvaged> 
     for await (const [key, value] of readablePairs(database, dataKeys.ranges))
       segments.push(...decodeRange(rangeIdFromBytes(key, 1), value).segments)
     segments.sort((a, b) => compareStarts(a.boundary.start, b.boundary.start))
-    for (const segment of segments) yield* salvageSegment(database, segment, lost)
+    for (const segment of segments) yield* salvageSegment(database, values, segment, lost)
   } catch (thrown) {
     throw thrown instanceof KvError ? thrown : engineError(`cannot read ${directory}`, thrown)
   } finally {
     await database?.close()
+    await values.close()
     await rm(copy, { recursive: true, force: true })
   }
 }
 
 async function* salvageSegment(
   database: Database,
+  values: ValueDisk,
   { slot, boundary }: Segment,
   lost: readonly Table[],
 ): AsyncGenerator<Salvaged> {
@@ -91,14 +98,17 @@ async function* salvageSegment(
   }
   for await (const [key, stored] of readablePairs(database, slice)) {
     if (!spans.some(({ first, last }) => compareKeys(first, key) <= 0 && compareKeys(key, last) <= 0))
-      yield salvagePair(key, stored)
+      yield salvagePair(key, stored, values)
   }
 }
 
-function salvagePair(slotKey: Uint8Array, stored: Uint8Array): Salvaged {
+function salvagePair(slotKey: Uint8Array, stored: Uint8Array, values: ValueDisk): Salvaged {
   const key = slotKey.subarray(SLOT_PREFIX_BYTES)
   try {
-    const content = decodeValue(slotKey, stored)
+    const content = decodeValue(
+      slotKey,
+      isReference(stored) ? readRecord(values, decodeReference(slotKey, stored)) : stored,
+    )
     return { kind: 'pair', key, value: valueOf(content), ...(!isPlain(content) && { meta: content }) }
   } catch (thrown) {
     if (thrown instanceof KvError && thrown.code === 'Corrupt') return { kind: 'lost', first: key, last: key }

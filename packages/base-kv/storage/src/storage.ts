@@ -4,7 +4,8 @@
  */
 import { statfs } from 'node:fs/promises'
 import { join } from 'node:path'
-import { assert, diskSize, KvError, limits, toKvError } from '@base-kv/base'
+import { setImmediate } from 'node:timers/promises'
+import { assert, diskSize, fail, KvError, limits, toKvError } from '@base-kv/base'
 import { ballastIn, DiskSpaceWatch } from './disk-space.ts'
 import { makeDirectoryDurably } from './durable-file.ts'
 import { EngineStorage, type Disk, type Engines } from './engine-storage.ts'
@@ -23,6 +24,9 @@ import type { DiskSpace, Storage, StorageDeps, StorageOptions } from './ports.ts
 import { MemoryBudget } from './memory-budget.ts'
 import { repairKeyOrder } from './raw/key-order-repair.ts'
 import { StartProgress } from './start-progress.ts'
+import type { MemoryValues } from './values/memory-values.ts'
+import { ValueDirectory } from './values/value-directory.ts'
+import type { ValueSeparation } from './values/value-separation.ts'
 import { clearCorruptionRecord, recordCorruption, type StoreFiles, verifyFiles } from './verify-files.ts'
 
 const MIB = 1024 * 1024
@@ -87,7 +91,11 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
       // LevelDB compacts from the moment that it opens, so a write can report a corrupt table before the maintenance starts.
       engines.data.tables.onCorrupt = async (reason) => void (await scheduleQuarantine(directory, 'data', reason, deps))
       try {
-        return { ...engines, storage: await EngineStorage.open(engines, corruption, disk, options, deps) }
+        const values = new ValueDirectory(engines.data.directory)
+        return {
+          ...engines,
+          storage: await EngineStorage.open({ ...engines, values }, corruption, disk, options, deps),
+        }
       } catch (thrown) {
         // Only tables of the data can have gone unverified.
         throw isLevelCorruption(thrown)
@@ -96,12 +104,19 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
       }
     })
     storage = opened.storage
+    progress.set('verifying its value files')
+    const hasSkippedValues = await verifyValues(storage, options, deps)
     await space.start()
     await quarantine.start()
     // This must follow the repair of the key order, which the new format skips.
     if (identity !== known) await writeIdentity(directory, identity)
     if (isOnRecord) await clearCorruptionRecord(directory)
-    maintenance = startMaintenance(opened, { space, scrub, hasSkippedTables }, options, deps)
+    maintenance = startMaintenance(
+      opened,
+      { space, scrub, hasSkippedFiles: hasSkippedTables || hasSkippedValues },
+      options,
+      deps,
+    )
     return storage
   } catch (thrown) {
     space.stop()
@@ -133,6 +148,25 @@ async function verifyAtStart(
   return { corruption, hasSkippedTables }
 }
 
+/**
+ * Leaves the contents of a large store's value files to the scrub.
+ * @returns whether it has done so
+ */
+async function verifyValues(storage: EngineStorage, options: StorageOptions, deps: StorageDeps): Promise<boolean> {
+  const { directory, verifyAtStartBytesMax = VERIFY_AT_START_BYTES_MAX } = options
+  const { files, verifier } = valuesOf(storage)
+  const isLarge = files.all.reduce((sum, { bytes }) => sum + bytes, 0) > verifyAtStartBytesMax
+  try {
+    await (isLarge ? verifier.checkPresence() : verifier.checkAll(async () => {}))
+    return isLarge
+  } catch (thrown) {
+    const isCorrupt = thrown instanceof KvError && thrown.code === 'Corrupt'
+    throw isCorrupt ? await scheduleQuarantine(directory, 'data', thrown.message, deps) : thrown
+  }
+}
+
+const valuesOf = ({ values }: EngineStorage): ValueSeparation => values ?? fail('a store on a disk has value files')
+
 /** Only releases before 0.2.0 leave keys at risk. They refuse a store of format 4, which was repaired before it got that format. */
 async function repairKeyOrders(directory: string, { log }: StorageDeps): Promise<void> {
   for (const name of ['data', 'log', mirrorOf('log')]) {
@@ -153,7 +187,7 @@ interface Opened extends DiskEngines {
 
 function startMaintenance(
   { storage, log, data }: Opened,
-  { space, ...scrubbing }: Pick<MaintenanceDeps, 'space' | 'scrub' | 'hasSkippedTables'>,
+  { space, ...scrubbing }: Pick<MaintenanceDeps, 'space' | 'scrub' | 'hasSkippedFiles'>,
   options: StorageOptions,
   deps: StorageDeps,
 ): Maintenance {
@@ -164,6 +198,7 @@ function startMaintenance(
     space,
     data,
     raftLog: log.engine,
+    values: valuesOf(storage).verifier,
     // Ranges share tables, and LevelDB fails all writes once it has tried to compact the corrupt one, so the whole store stops.
     onCorrupt: async (database, reason) =>
       storage.fail(await scheduleQuarantine(options.directory, database, reason, deps)),
@@ -191,6 +226,7 @@ async function scheduleQuarantine(
 export interface MemoryDisks {
   readonly log: MemoryDisk
   readonly data: MemoryDisk
+  readonly values?: MemoryValues
 }
 
 /** The same storage over engines in memory, for tests and simulations. */
@@ -199,7 +235,8 @@ export function openMemoryStorage(
   options: Omit<StorageOptions, 'directory'> & Partial<Pick<Disk, 'identity' | 'saveIdentity'>>,
   deps: StorageDeps,
 ): Promise<Storage> {
-  return openStorageOver({ log: memoryEngine(disks.log), data: memoryEngine(disks.data) }, options, deps)
+  const values = disks.values?.open({ write: setImmediate, read: setImmediate })
+  return openStorageOver({ log: memoryEngine(disks.log), data: memoryEngine(disks.data), values }, options, deps)
 }
 
 /** The same storage over the caller's engines, with no other files. Closing it closes the engines. */

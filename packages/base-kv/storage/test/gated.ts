@@ -116,7 +116,7 @@ async function openLog(directory: string, gate: Gate): Promise<LogEngine> {
         get bytes() {
           return batch.bytes
         },
-        delEntries: (logId, from, to) => (gate.operations.deletes++, batch.delEntries(logId, from, to)),
+        delEntries: (...span) => (gate.operations.deletes++, batch.delEntries(...span)),
       }
     },
     readView: () => gatedView(log.readView(), gate),

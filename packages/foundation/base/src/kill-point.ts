@@ -69,6 +69,12 @@ export const killPoints = [
   'log.cut',
   /** The new first index is durable; the compacted entries still exist. */
   'log.shortened',
+  /** The values of a batch are durable in a value file; the references to them are not. */
+  'values.synced',
+  /** Some live values of a value file are durably moved; its reverse index still exists. */
+  'values.moved',
+  /** Nothing refers to a value file, which still exists. */
+  'values.retired',
   /** Part of a journal is copied to LevelDB. */
   'journal.copy',
   /** The whole copy is durable beside the journal; the identity still names the journal. */

@@ -6,7 +6,7 @@ import { type Memtable, SlotBuffer } from './memtable.ts'
 import { keyText } from './key-text.ts'
 import type { Applied, Key, KeySpace, LateValue, RangeData, RangeRecord, RangeView, ReadAhead } from './data-port.ts'
 import type { Engine, EngineSlice, Pace, Pair, PairMeta } from '../engine.ts'
-import type { PointReads } from '../point-reads.ts'
+import type { PointReads, PointSource } from '../point-reads.ts'
 import { metaBytes, type StoredValue, valueOf, withMeta } from './pair-meta.ts'
 import type { Provenance } from './provenance.ts'
 import { allSegments, type SegmentedSpace, segmentsOf, spanOf, type StoredRange } from './range-record.ts'
@@ -14,7 +14,8 @@ import { BufferedView } from './range-view.ts'
 import { LoadedValues, type ReadAheadDeps } from './read-ahead.ts'
 import { replaceSlice, slotOf, type Segment, type Segments } from './segments.ts'
 import { SizeSample } from './size-sample.ts'
-import { decodeValue } from './value-codec.ts'
+import { decodeOmitting, decodeValue } from './value-codec.ts'
+import { isReference } from '../values/reference.ts'
 import { CHANGE_OVERHEAD, type WriteBuffer } from './write-buffer.ts'
 
 /** An entry that replaces more than this leaves the further index entries outdated, instead of blocking the event loop. */
@@ -48,6 +49,7 @@ export class BufferedRange implements RangeData {
   readonly range: RangeId
   readonly #deps: BufferedRangeDeps
   readonly #readAheadDeps: ReadAheadDeps
+  readonly #references: PointSource<Uint8Array> = { get: (key) => this.#deps.engine.get(key, true) }
   #stored: StoredRange
   /** Set during `ReadAhead.use`. */
   #loaded: LoadedValues | null = null
@@ -97,7 +99,7 @@ export class BufferedRange implements RangeData {
     return stored && valueOf(stored)
   }
 
-  getStored(space: KeySpace, key: Key): StoredValue | undefined {
+  getStored(space: KeySpace, key: Key, mayOmitValue = false): StoredValue | undefined {
     if (space === 'idempotency' && !this.mayHaveIdempotencyRecords) return undefined
     const slot = this.#slot(space, key)
     const { buffer, engine, reads } = this.#deps
@@ -107,7 +109,11 @@ export class BufferedRange implements RangeData {
     }
     const stored = slotKey(slot, key)
     const loaded = this.#loaded?.find(slot, key)
-    const value = loaded ? loaded.value : reads.get(engine, stored)
+    if (mayOmitValue) {
+      const value = loaded ? loaded.value : reads.get(this.#references, stored)
+      return value && decodeOmitting(stored, value)
+    }
+    const value = loaded && !(loaded.value && isReference(loaded.value)) ? loaded.value : reads.get(engine, stored)
     return value && decodeValue(stored, value)
   }
 
@@ -151,7 +157,7 @@ export class BufferedRange implements RangeData {
   }
 
   unindex(key: Key, known?: StoredValue): void {
-    const stored = known ?? (this.#unindexedBytes < UNINDEXED_BYTES_MAX ? this.getStored('user', key) : undefined)
+    const stored = known ?? (this.#unindexedBytes < UNINDEXED_BYTES_MAX ? this.getStored('user', key, true) : undefined)
     if (!stored) return
     if (!known) this.#unindexedBytes += valueOf(stored).length
     this.#deps.expiryIndex.remove(keyText(key), stored)
@@ -206,9 +212,10 @@ export class BufferedRange implements RangeData {
   move(space: SegmentedSpace, { boundary, slot }: Segment, pairs: readonly Pair[], captured: CapturedChanges): void {
     assert(!this.#stepOpen, 'keys move between two steps')
     const { buffer, expiryIndex } = this.#deps
-    const { changes } = buffer.current.slot(slot)
+    const target = buffer.current.slot(slot)
+    target.hasUserKeys = space === 'user'
     const put = (name: string, value: StoredValue): void => {
-      changes.set(name, value)
+      target.changes.set(name, value)
       buffer.count(name.length + valueOf(value).length + CHANGE_OVERHEAD)
       // The build may have passed the new slot, and not reach the old one before it is cleared.
       if (!expiryIndex.isComplete) expiryIndex.add(name, value, false)
@@ -332,6 +339,7 @@ export class BufferedRange implements RangeData {
       target.memtable = memtable
       target.slot = slot
       target.buffer = memtable.slot(slot)
+      target.buffer.hasUserKeys = space === 'user'
     }
     return target.buffer
   }

@@ -25,6 +25,8 @@ export interface DataFlushDeps {
   readonly ageMs: number
   readonly bytesSoft: number
   readonly bytesMax: number
+  /** See `ValueFileSizes`. */
+  readonly valueBytesMin: number
   readonly samples: SavedSamples
   /** Called when these memtables are durable. */
   readonly onFlushed: (memtables: readonly Memtable[]) => void
@@ -166,15 +168,15 @@ export class DataFlush {
 
   #encode(batch: EngineBatch, memtable: Memtable): void {
     const encoder = this.#encoder
-    for (const [slot, { changes }] of memtable.slots) {
+    for (const [slot, { changes, hasUserKeys }] of memtable.slots) {
+      const largeBytesMin = hasUserKeys ? this.#deps.valueBytesMin : Infinity
       this.#stats.puts += changes.size
       changes.forEach((value, key) => {
         if (value === null) {
           encoder.keyOnly(slot, key)
           batch.del(encoder.key)
         } else {
-          encoder.encode(slot, key, value)
-          batch.put(encoder.key, encoder.value)
+          encoder.put(batch, slot, key, value, largeBytesMin)
         }
       })
     }

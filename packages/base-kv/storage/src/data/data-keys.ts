@@ -7,6 +7,7 @@
  *   b <range> <part>   a bucket or the header of the range's size sample
  *   i <zeros> <position>   an entry of the expiry index
  *   s <slot> <key>   one pair; the slot (8 bytes, never reused) belongs to one key space of one or more ranges
+ *   v            the reverse index of value files (values/reverse-index.ts)
  */
 import { rangeIdToBytes, type RangeId } from '@base-kv/base'
 import { writeU64 } from '../byte-codec.ts'

@@ -58,8 +58,11 @@ export interface RangeData {
   readonly record: RangeRecord
   /** @throws KvError Corrupt when the stored bytes fail their checksum */
   get(space: KeySpace, key: Key): Uint8Array | undefined
-  /** Like `get`, with the pair's metadata if it has any. */
-  getStored(space: KeySpace, key: Key): StoredValue | undefined
+  /**
+   * Like `get`, with the pair's metadata if it has any.
+   * @param mayOmitValue as in `ScanOptions`
+   */
+  getStored(space: KeySpace, key: Key, mayOmitValue?: boolean): StoredValue | undefined
   /** Whether the store's recent gets have waited for the disk, so that callers should read ahead. */
   readonly areReadsSlow: boolean
   readAhead(): ReadAhead
@@ -137,6 +140,11 @@ export interface ScanOptions {
   readonly jumps?: boolean
   /** Each pair has an empty value and no metadata. A page may then end early, which bounds the stored values that it passes. */
   readonly keysOnly?: boolean
+  /**
+   * A value in a value file is not read, and is returned empty with `omittedBytes` in its metadata. Replicas differ in which
+   * values that affects.
+   */
+  readonly mayOmitValues?: boolean
 }
 
 export interface RangeIterator extends AsyncDisposable {

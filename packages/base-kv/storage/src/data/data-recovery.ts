@@ -2,7 +2,7 @@
 import { KvError, rangeIdFromBytes, type RangeId, type ReplicaId } from '@base-kv/base'
 import { dataKeys } from './data-keys.ts'
 import type { FoundData } from './data-store.ts'
-import { pairs } from '../log/log-recovery.ts'
+import { pairs } from '../view-reads.ts'
 import type { Engine, Pair } from '../engine.ts'
 import { allSlots, decodeAbsorbed, decodeRange, type StoredRange } from './range-record.ts'
 import { decodeSamples } from './saved-samples.ts'

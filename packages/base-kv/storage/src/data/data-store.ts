@@ -104,6 +104,7 @@ export class BufferedDataStore implements DataStore {
     this.#loads = new SnapshotLoads({
       flush: this.#flush,
       timers: deps.timers,
+      valueBytesMin: deps.valueBytesMin,
       expiryIndex: this.expiryIndex,
       allocate: () => this.allocate(),
       takeSlot: () => this.#slots.takeForQueue(),

@@ -9,7 +9,7 @@ import { limits } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import type { ExpiryEntry } from './expiry-port.ts'
 import { keyBytes, keyText } from './key-text.ts'
-import type { VersionedValue } from './pair-meta.ts'
+import { valueBytes, type VersionedValue } from './pair-meta.ts'
 
 export const Lane = { shortTtl: 's', longTtl: 'l', leases: 'k' } as const
 
@@ -19,7 +19,8 @@ const scratch = Buffer.alloc(LEASE_HEAD_BYTES + 2 ** 16 + 8 + NUMBERS_BYTES)
 const SIZES = Array.from({ length: 33 }, (_, bits) => Uint8Array.of(bits))
 
 /** The entry of a stored pair; null if it does not expire. */
-export function entryOf(key: string, { value, revision, attributes }: VersionedValue): ExpiryEntry | null {
+export function entryOf(key: string, stored: VersionedValue): ExpiryEntry | null {
+  const { revision, attributes } = stored
   if (!attributes) return null
   const { ttlMs, deadlineMs, renewedAt, lease: wire } = v1.KeyLifetime.decode(attributes)
   const lease = wire ? { key: keyText(wire.key ?? ''), revision: wire.revision ?? 0 } : null
@@ -29,10 +30,10 @@ export function entryOf(key: string, { value, revision, attributes }: VersionedV
   scratch.writeDoubleBE(ttlMs, 8)
   scratch.writeDoubleBE(version, 16)
   const position = lane + scratch.toString('latin1', 0, NUMBERS_BYTES) + key
-  return { position, lane, key, version, ttlMs, deadlineMs, lease, valueBytes: value.length }
+  return { position, lane, key, version, ttlMs, deadlineMs, lease, valueBytes: valueBytes(stored) }
 }
 
-export const storedSize = ({ valueBytes }: ExpiryEntry): Uint8Array => SIZES[32 - Math.clz32(valueBytes)] as Uint8Array
+export const storedSize = (entry: ExpiryEntry): Uint8Array => SIZES[32 - Math.clz32(entry.valueBytes)] as Uint8Array
 
 export function decodeEntry(stored: Uint8Array, [sizeBits = 0]: Uint8Array): ExpiryEntry {
   const position = keyText(stored)

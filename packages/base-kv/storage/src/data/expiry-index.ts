@@ -17,7 +17,7 @@ import type { ExpiryEntry, ExpiryIndex, ExpiryIndexWriter } from './expiry-port.
 import { keyBytes, keyText, textFrom } from './key-text.ts'
 import { isPlain, type StoredValue } from './pair-meta.ts'
 import { SlotScan } from './slot-scan.ts'
-import { decodeValue } from './value-codec.ts'
+import { decodeOmitting } from './value-codec.ts'
 import { CHANGE_OVERHEAD, type WriteBuffer } from './write-buffer.ts'
 
 const PAGE_BYTES = 1024 * 1024
@@ -94,7 +94,7 @@ export class BufferedExpiryIndex implements ExpiryIndex, ExpiryIndexWriter {
     // Ranges may have changed meanwhile.
     for (const [range, own] of this.#byRange(stored))
       readers.getOrInsert(range, range.readAhead()).use(() => {
-        for (const entry of own) if (matches(entry, range.getStored('user', entry.key))) current.add(entry)
+        for (const entry of own) if (matches(entry, range.getStored('user', entry.key, true))) current.add(entry)
       })
     const outdated = stored.filter((entry) => !current.has(entry))
     if (this.#deps.hasLoads()) return { current: [...current], deferred: outdated }
@@ -118,7 +118,7 @@ export class BufferedExpiryIndex implements ExpiryIndex, ExpiryIndexWriter {
     const page = await this.#readPairs()
     for (const [key, value] of page) {
       try {
-        this.add(textFrom(key, SLOT_PREFIX_BYTES), decodeValue(key, value), false)
+        this.add(textFrom(key, SLOT_PREFIX_BYTES), decodeOmitting(key, value), false)
       } catch (thrown) {
         // The replica is replaced when a request or a check reads the pair.
         if (!(thrown instanceof KvError) || thrown.code !== 'Corrupt') throw thrown
@@ -137,7 +137,7 @@ export class BufferedExpiryIndex implements ExpiryIndex, ExpiryIndexWriter {
   async #readPairs(): Promise<readonly Pair[]> {
     const slice = { start: this.#builtUpTo, end: dataKeys.slots.end }
     await using view = this.#deps.engine.readView([slice])
-    await using iterator = view.iterate({ ...slice, pageBytes: PAGE_BYTES })
+    await using iterator = view.iterate({ ...slice, pageBytes: PAGE_BYTES, keepsReferences: true })
     return await iterator.next()
   }
 

@@ -21,6 +21,8 @@ export class SlotBuffer {
   /** Values that are encoded when read or sealed. Invariant: each is newer than its key's entry in `changes`. */
   readonly #late = new Map<string, LateValue>()
   #sorted: readonly string[] | null = null
+  /** Only their values go to value files. The range's own records are rewritten too often for that. */
+  hasUserKeys = false
 
   change(key: string, value: StoredValue | null): void {
     if (this.#late.size > 0) this.#late.delete(key)

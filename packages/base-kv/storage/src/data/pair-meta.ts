@@ -14,6 +14,10 @@ export const isPlain = (stored: StoredValue): stored is Uint8Array => ArrayBuffe
 
 export const valueOf = (stored: StoredValue): Uint8Array => (isPlain(stored) ? stored : stored.value)
 
+/** The size of the value, even if a read has left it out. */
+export const valueBytes = (stored: StoredValue): number =>
+  isPlain(stored) ? stored.length : (stored.omittedBytes ?? stored.value.length)
+
 export const withMeta = (value: Uint8Array, meta: PairMeta | undefined): StoredValue =>
   meta === undefined ? value : { value, revision: meta.revision, attributes: meta.attributes }
 

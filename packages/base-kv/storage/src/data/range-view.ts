@@ -98,6 +98,7 @@ export class BufferedView implements RangeView {
       pagePairs: options.pagePairs ?? limits.scanPageKeysMax,
       jumps: options.jumps ?? false,
       keysOnly: options.keysOnly ?? false,
+      mayOmitValues: options.mayOmitValues ?? false,
     })
   }
 }

@@ -5,13 +5,14 @@
  * check first. So a loaded value is current for as long as the buffer keeps all memtables since the load began.
  */
 import type { Engine } from '../engine.ts'
-import type { PointReads } from '../point-reads.ts'
+import type { PointReads, PointSource } from '../point-reads.ts'
+import { isReference } from '../values/reference.ts'
 import { slotKey } from './data-keys.ts'
 import type { Key, ReadAhead } from './data-port.ts'
 import { keyText } from './key-text.ts'
 import type { WriteBuffer } from './write-buffer.ts'
 
-/** Further values are left to the page cache. */
+/** Further values are left to the page cache, and those in value files are not read. */
 const KEPT_BYTES_MAX = 4 * 1024 * 1024
 
 export interface Loaded {
@@ -63,13 +64,18 @@ export class LoadedValues implements ReadAhead {
     }
     const keep = (value: Uint8Array | undefined, stored: Uint8Array): void => {
       const [slot, name] = missing.get(stored) as readonly [number, string]
-      if (this.#bytes >= KEPT_BYTES_MAX && value !== undefined) return
+      if (this.#bytes >= KEPT_BYTES_MAX && value !== undefined && !isReference(value)) return
       this.#bytes += value?.length ?? 0
       this.#values.set(name, { slot, sequence, value })
     }
+    const load = engine.load?.bind(engine)
+    const source: PointSource<Uint8Array> = {
+      get: (key) => engine.get(key, this.#bytes >= KEPT_BYTES_MAX),
+      ...(load && { load: (key) => load(key, this.#bytes >= KEPT_BYTES_MAX) }),
+    }
     // A key that cannot be read is left to the get that needs it, whose caller handles the error.
     try {
-      return reads.each(engine, [...missing.keys()], keep)?.catch(() => {}) ?? null
+      return reads.each(source, [...missing.keys()], keep)?.catch(() => {}) ?? null
     } catch {
       return null
     }

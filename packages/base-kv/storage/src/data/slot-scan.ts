@@ -5,7 +5,7 @@ import { newestChange, type Memtable } from './memtable.ts'
 import { keyBytes, keyText, textFrom } from './key-text.ts'
 import type { EngineIterator, EngineView, Pair, Step } from '../engine.ts'
 import { toPair } from './pair-meta.ts'
-import { decodeValue } from './value-codec.ts'
+import { decodeOmitting, decodeValue } from './value-codec.ts'
 
 export interface SlotScanOptions {
   readonly slot: number
@@ -16,6 +16,7 @@ export interface SlotScanOptions {
   readonly jumps: boolean
   /** See `ScanOptions`. */
   readonly keysOnly?: boolean
+  readonly mayOmitValues?: boolean
 }
 
 /** The engine reads no more pairs at once. */
@@ -36,8 +37,9 @@ export class SlotScan {
     this.#memtables = memtables.filter((memtable) => memtable.slots.has(options.slot))
     this.#cursors = this.#memtables.map((memtable) => new Cursor(memtable, options))
     const { slot, boundary, reverse, pageBytes, pagePairs, jumps, keysOnly = false } = options
+    const { mayOmitValues: keepsReferences = false } = options
     const bounds = slotRange(slot, boundary.start, boundary.end)
-    this.#iterator = view.iterate({ ...bounds, reverse, pageBytes, pagePairs, jumps, keysOnly })
+    this.#iterator = view.iterate({ ...bounds, reverse, pageBytes, pagePairs, jumps, keysOnly, keepsReferences })
   }
 
   /** Empty at the end. */
@@ -119,7 +121,9 @@ export class SlotScan {
 
   #takeStored([key, value]: Pair): Pair {
     this.#at++
-    return toPair(key.subarray(SLOT_PREFIX_BYTES), this.#options.keysOnly ? NO_VALUE : decodeValue(key, value))
+    const { keysOnly, mayOmitValues } = this.#options
+    const decode = mayOmitValues ? decodeOmitting : decodeValue
+    return toPair(key.subarray(SLOT_PREFIX_BYTES), keysOnly ? NO_VALUE : decode(key, value))
   }
 }
 

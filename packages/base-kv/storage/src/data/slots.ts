@@ -20,7 +20,7 @@ import {
 import { asBuffer, ByteWriter, decodeRecord, readU64, encodeRecord } from '../byte-codec.ts'
 import type { DataFlush } from './data-flush.ts'
 import { dataKeys, slotRange } from './data-keys.ts'
-import { firstPair } from '../log/log-recovery.ts'
+import { firstKey } from '../view-reads.ts'
 import type { Poison } from '../poison.ts'
 import type { Engine, EngineBatch, EngineSlice, EngineView, Pair } from '../engine.ts'
 
@@ -181,9 +181,9 @@ export async function slotsOnDisk(view: EngineView): Promise<number[]> {
   const slots: number[] = []
   let start: Uint8Array = dataKeys.slots.start
   for (;;) {
-    const first = await firstPair(view, { start, end: dataKeys.slots.end })
+    const first = await firstKey(view, { start, end: dataKeys.slots.end })
     if (first === undefined) return slots
-    const slot = readU64(asBuffer(first[0]), 1)
+    const slot = readU64(asBuffer(first), 1)
     slots.push(slot)
     start = slotRange(slot, null, null).end
   }

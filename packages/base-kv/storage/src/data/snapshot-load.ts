@@ -23,6 +23,7 @@ export interface FreshSlots {
 export interface SnapshotLoadsDeps {
   readonly flush: DataFlush
   readonly timers: Timers
+  readonly valueBytesMin: number
   readonly expiryIndex: ExpiryIndexWriter
   readonly allocate: () => Promise<FreshSlots>
   /** A fresh slot for writes that are queued from now on. */
@@ -116,7 +117,7 @@ class Load implements SnapshotLoad {
   async add(space: KeySpace, pairs: readonly Pair[]): Promise<void> {
     assert(!this.isSuspended, 'a suspended load takes nothing')
     const slot = space === 'idempotency' ? (this.slots[space] ??= this.#deps.takeSlot()) : this.slots[space]
-    const { flush, expiryIndex } = this.#deps
+    const { flush, expiryIndex, valueBytesMin } = this.#deps
     // These entries go to the write buffer, which is flushed before the load is installed.
     const expiring = pairs.filter(([, , meta]) => meta?.attributes)
     for (const [key, value, meta] of expiring) expiryIndex.add(keyText(key), withMeta(value, meta), false)
@@ -125,8 +126,7 @@ class Load implements SnapshotLoad {
       for (const [key, value, meta] of pairs) {
         const name = keyText(key)
         if (space === 'user') this.sample.set(name, key.length + value.length)
-        encoder.encode(slot, name, withMeta(value, meta))
-        batch.put(encoder.key, encoder.value)
+        encoder.put(batch, slot, name, withMeta(value, meta), space === 'user' ? valueBytesMin : Infinity)
       }
     })
     const last = pairs.at(-1)

@@ -8,6 +8,8 @@
 import { crc32 } from 'node:zlib'
 import { KvError, limits } from '@base-kv/base'
 import { asBuffer, newerFormat } from '../byte-codec.ts'
+import type { EngineBatch } from '../engine.ts'
+import { decodeReference, isReference } from '../values/reference.ts'
 import { SLOT_PREFIX_BYTES, writeSlotPrefix } from './data-keys.ts'
 import { isPlain, metaBytes, readVersioned, type StoredValue, valueOf, writeMeta } from './pair-meta.ts'
 
@@ -18,6 +20,7 @@ const TRAILER = 5
 const KEY_ROOM = SLOT_PREFIX_BYTES + 2 * limits.keyBytesMax + 1024
 const CACHED_VIEWS = 2048
 const CACHED_KEY_LENGTH = 64
+const NO_BYTES = new Uint8Array(0)
 
 export class PairEncoder {
   #scratch = Buffer.allocUnsafe(KEY_ROOM + 64 * 1024)
@@ -44,6 +47,23 @@ export class PairEncoder {
     const checked = KEY_ROOM + length + 1
     scratch.writeUInt32LE(crc32(this.#pairView(this.key.length, length + 1)), checked)
     this.value = this.#valueViews[stored] ?? this.#cache(this.#valueViews, stored, KEY_ROOM)
+  }
+
+  /** Adds the pair to the batch. From `largeBytesMin` on, its value may go to a value file. */
+  put(batch: EngineBatch, slot: number, key: string, content: StoredValue, largeBytesMin: number): void {
+    const value = valueOf(content)
+    if (value.length < largeBytesMin || !batch.putLarge) {
+      this.encode(slot, key, content)
+      return batch.put(this.key, this.value)
+    }
+    const meta = isPlain(content) ? undefined : content
+    const tail = Buffer.allocUnsafe(metaBytes(meta) + TRAILER)
+    const versionAt = meta ? writeMeta(tail, 0, meta) : 0
+    tail[versionAt] = meta ? VERSION : PLAIN
+    this.keyOnly(slot, key)
+    const checksum = crc32(value, crc32(this.key))
+    tail.writeUInt32LE(crc32(tail.subarray(0, versionAt + 1), checksum), versionAt + 1)
+    batch.putLarge(this.key, { head: NO_BYTES, value, tail, checksum })
   }
 
   /** Sets `key` alone, for a delete. */
@@ -91,8 +111,19 @@ export function decodeValue(slotKey: Uint8Array, stored: Uint8Array): StoredValu
     throw corruptValue(slotKey, 'fail their checksum')
   }
   const version = stored[length] as number
+  if (version > VERSION && isReference(stored)) throw corruptValue(slotKey, 'refer to a missing value file')
   if (version > VERSION) throw newerFormat('a stored pair', version, VERSION)
   return version === VERSION ? readVersioned(stored, length) : stored.subarray(0, length)
+}
+
+/**
+ * Like `decodeValue`, for a read that keeps references. The value of a reference is left empty.
+ * @throws KvError Corrupt
+ */
+export function decodeOmitting(slotKey: Uint8Array, stored: Uint8Array): StoredValue {
+  if (!isReference(stored)) return decodeValue(slotKey, stored)
+  const { tail, length } = decodeReference(slotKey, stored)
+  return tail.length > TRAILER ? { ...readVersioned(tail, tail.length - TRAILER), omittedBytes: length } : NO_BYTES
 }
 
 function corruptValue(slotKey: Uint8Array, how: string): KvError {

@@ -21,14 +21,17 @@ export interface DeletedSpan {
 
 export class DeletedSpans {
   readonly #prefixBytes: number
-  readonly #stored: PointSource<Uint8Array>
+  readonly #stored: PointSource<Uint8Array> | null
   readonly #reads = new PointReads(() => performance.now())
   /** The keys to measure, each with the number of deletes that it stands for. */
   #samples = new Map<Uint8Array, number>()
   readonly byPrefix = new Map<string, DeletedSpan>()
 
-  /** Keys with the same first `prefixBytes` share a span. */
-  constructor(prefixBytes: number, stored: PointSource<Uint8Array>) {
+  /**
+   * Keys with the same first `prefixBytes` share a span.
+   * @param stored null if the writer knows the size of what it deletes, and calls `add`
+   */
+  constructor(prefixBytes: number, stored: PointSource<Uint8Array> | null) {
     this.#prefixBytes = prefixBytes
     this.#stored = stored
   }
@@ -36,9 +39,10 @@ export class DeletedSpans {
   /** Counts the delete with this ordinal in its batch. */
   count(key: Uint8Array, ordinal: number): void {
     const text = keyText(key)
+    this.add(text, text, key.length)
+    if (!this.#stored) return
     if (ordinal < SAMPLE_FIRST) this.#samples.set(keyBytes(text), 1)
     else if ((ordinal - SAMPLE_FIRST) % SAMPLE_STRIDE === 0) this.#samples.set(keyBytes(text), SAMPLE_STRIDE)
-    this.add(text, text, key.length)
   }
 
   /**
@@ -47,7 +51,7 @@ export class DeletedSpans {
    */
   measure(): Promise<void> | null {
     const samples = this.#samples
-    if (samples.size === 0) return null
+    if (samples.size === 0 || !this.#stored) return null
     this.#samples = new Map()
     const add = (value: Uint8Array | undefined, key: Uint8Array): void =>
       this.add(keyText(key), keyText(key), (samples.get(key) ?? 0) * (value?.length ?? 0))

@@ -1,6 +1,7 @@
 /** The Raft log on LevelDB. */
 import type { EngineBatch, EngineView, LogBatch, LogEngine, RequestedEntries } from '../engine.ts'
 import { type LevelEngine, openLevelDatabase } from '../level-engine.ts'
+import { keyText } from '../data/key-text.ts'
 import { entryKey } from '../log/log-keys.ts'
 import { LogMirror } from './log-mirror.ts'
 
@@ -57,7 +58,7 @@ export class LevelLog implements LogEngine {
   }
 
   batch(): LogBatch {
-    return new LevelLogBatch(this.engine.batch(), this.#mirror)
+    return new LevelLogBatch(this.engine, this.#mirror)
   }
 
   readView(): EngineView {
@@ -70,12 +71,14 @@ export class LevelLog implements LogEngine {
 }
 
 class LevelLogBatch implements LogBatch {
+  readonly #engine: LevelEngine
   readonly #batch: EngineBatch
   readonly #mirror: LogMirror
   #mirrored: EngineBatch | null = null
 
-  constructor(batch: EngineBatch, mirror: LogMirror) {
-    this.#batch = batch
+  constructor(engine: LevelEngine, mirror: LogMirror) {
+    this.#engine = engine
+    this.#batch = engine.batch()
     this.#mirror = mirror
   }
 
@@ -93,8 +96,9 @@ class LevelLogBatch implements LogBatch {
     if (this.#mirror.untrack(key)) this.#mirrorBatch().del(key)
   }
 
-  delEntries(logId: number, from: number, to: number): void {
+  delEntries(logId: number, from: number, to: number, bytes: number): void {
     const key = entryKey(logId, from)
+    this.#engine.deletes?.add(keyText(key), keyText(key), bytes)
     for (let index = from; index <= to; index++) this.#batch.del(entryKey(logId, index, key))
   }
 

@@ -13,7 +13,7 @@ import type { Engine, Pair } from '../engine.ts'
 import { type LevelEngine, openLevelDatabase } from '../level-engine.ts'
 import { logKeys } from '../log/log-keys.ts'
 import { decodeReplica } from '../log/log-records.ts'
-import { pairs } from '../log/log-recovery.ts'
+import { pairs } from '../view-reads.ts'
 
 export const mirrorOf = (logDirectory: string): string => `${logDirectory}-mirror`
 

@@ -3,14 +3,15 @@ import { SLOT_PREFIX_BYTES } from '../data/data-keys.ts'
 import type { EngineSlice } from '../engine.ts'
 import type { LevelEngine } from '../level-engine.ts'
 import type { Compacted, StorageOptions } from '../ports.ts'
+import type { ValueVerifier } from '../values/value-verifier.ts'
 import type { ScrubRecord } from './scrub-record.ts'
 import { Scrubber } from './scrubber.ts'
 import { type ReclaimDeps, SpaceReclaimer } from './space-reclaimer.ts'
 
 /** Data is tracked per slot. The log deletes all the time under load, so it is compacted only once that stops. */
 const RECLAIM = {
-  data: { prefixBytes: SLOT_PREFIX_BYTES, idleChecks: 1, checksMax: 12 },
-  log: { prefixBytes: 1, idleChecks: 12, checksMax: Infinity },
+  data: { prefixBytes: SLOT_PREFIX_BYTES, readsDeleted: true, idleChecks: 1, checksMax: 12 },
+  log: { prefixBytes: 1, readsDeleted: false, idleChecks: 12, checksMax: Infinity },
 }
 
 /** How often the scrub's position is saved. */
@@ -19,10 +20,11 @@ const SAVE_SCRUB_MS = 15_000
 export interface MaintenanceDeps extends Omit<ReclaimDeps, 'engine'> {
   readonly data: LevelEngine
   readonly scrub: ScrubRecord
-  /** Whether the start has left tables unverified. The scrub then begins at once. */
-  readonly hasSkippedTables: boolean
+  /** Whether the start has left files unverified. The scrub then begins at once. */
+  readonly hasSkippedFiles: boolean
   readonly raftLog: LevelEngine
-  /** Called once, for the first corrupt table. */
+  readonly values: ValueVerifier
+  /** Called once, for the first corrupt file. */
   onCorrupt(database: 'log' | 'data', reason: string): Promise<void>
 }
 
@@ -35,9 +37,9 @@ export class Maintenance {
   #reported: Promise<void> | null = null
 
   constructor(options: StorageOptions, deps: MaintenanceDeps) {
-    const { data, raftLog, scrub } = deps
-    this.#scrub = data.tables.position = scrub
-    this.#scrubber = new Scrubber([data.tables, raftLog.tables], options, deps)
+    const { data, raftLog, values, scrub } = deps
+    this.#scrub = data.tables.position = values.position = scrub
+    this.#scrubber = new Scrubber([data.tables, values, raftLog.tables], options, deps)
     const attach = (name: 'log' | 'data', engine: LevelEngine): SpaceReclaimer => {
       engine.onReadError = () => this.#scrubber.hurry()
       engine.tables.onCorrupt = (reason) => {
@@ -49,7 +51,8 @@ export class Maintenance {
     }
     this.#data = attach('data', data)
     this.#log = attach('log', raftLog)
-    if (deps.hasSkippedTables) this.#scrubber.begin()
+    values.onCorrupt = data.tables.onCorrupt
+    if (deps.hasSkippedFiles) this.#scrubber.begin()
     const saveLater = (): void => {
       this.#cancelSave = deps.timers.after(SAVE_SCRUB_MS, () => {
         void scrub.save()

@@ -9,6 +9,8 @@ import { readIfThere } from '../durable-file.ts'
 export class ScrubRecord {
   /** The pass has verified the tables with lower file numbers. */
   nextTable = 0
+  /** The same for the value files. */
+  nextValueFile = 0
   readonly #file: string
   #saved = this.#text
   #saving = Promise.resolve()
@@ -16,8 +18,9 @@ export class ScrubRecord {
   static async read(directory: string): Promise<ScrubRecord> {
     const record = new ScrubRecord(join(directory, 'scrub.json'))
     try {
-      const { nextTable } = JSON.parse((await readIfThere(record.#file)) ?? '{}') as Partial<ScrubRecord>
+      const { nextTable, nextValueFile } = JSON.parse((await readIfThere(record.#file)) ?? '{}') as Partial<ScrubRecord>
       record.nextTable = Number(nextTable) || 0
+      record.nextValueFile = Number(nextValueFile) || 0
       record.#saved = record.#text
     } catch {
       // The scrub then starts a new pass.
@@ -42,6 +45,6 @@ export class ScrubRecord {
   }
 
   get #text(): string {
-    return `${JSON.stringify({ nextTable: this.nextTable })}\n`
+    return `${JSON.stringify({ nextTable: this.nextTable, nextValueFile: this.nextValueFile })}\n`
   }
 }

@@ -1,4 +1,4 @@
-/** Verifies all tables of a store's databases, pass after pass, at a bounded rate. */
+/** Verifies all tables and value files of a store, pass after pass, at a bounded rate. */
 import type { StorageDeps, StorageOptions } from '../ports.ts'
 import { TaskTimer } from './task-timer.ts'
 import type { TableVerifier } from './table-verifier.ts'

@@ -33,6 +33,8 @@ const REQUESTS_MAX = 16
 export interface ReclaimOptions {
   /** Deletes are tracked per key prefix of this length. */
   readonly prefixBytes: number
+  /** Whether some of the deleted values are read to learn their size. */
+  readonly readsDeleted: boolean
   /** Unless the disk is low, a span waits for this many checks without a delete, but at most `checksMax` in all. */
   readonly idleChecks: number
   readonly checksMax: number
@@ -76,7 +78,7 @@ export class SpaceReclaimer {
     this.#file = join(engine.directory, 'deleted.json')
     this.#automatic = new TaskTimer(timers)
     this.#requested = new TaskTimer(timers)
-    this.#spans = new DeletedSpans(options.prefixBytes, engine)
+    this.#spans = new DeletedSpans(options.prefixBytes, options.readsDeleted ? engine : null)
     engine.deletes = this.#spans
     this.#running = this.#run()
   }

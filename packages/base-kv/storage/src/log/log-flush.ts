@@ -15,6 +15,8 @@ export interface LogGarbage {
   readonly logId: number
   readonly from: number
   readonly to: number
+  /** Their approximate size; 0 if it is unknown. */
+  readonly bytes: number
 }
 
 export interface LogFlushDeps {
@@ -115,9 +117,9 @@ export class LogFlush {
       const garbage = this.#garbage.shift()
       if (garbage === undefined) return
       const to = Math.min(garbage.to, garbage.from + room - 1)
-      batch.delEntries(garbage.logId, garbage.from, to)
+      batch.delEntries(garbage.logId, garbage.from, to, garbage.bytes)
       room -= to - garbage.from + 1
-      if (to < garbage.to) this.#garbage.unshift({ ...garbage, from: to + 1 })
+      if (to < garbage.to) this.#garbage.unshift({ ...garbage, from: to + 1, bytes: 0 })
     }
     // The rest goes into the next batch, even if the store is otherwise idle.
     if (this.#garbage.length > 0) this.step(null, () => {})

@@ -7,6 +7,7 @@
  *   i <range>    installing: a snapshot or a new replica written to only one database so far
  *   h <range>    half: the right half of a split whose data may not be on disk yet
  *   e <log id> <index>   entry
+ *   v            the reverse index of value files (values/reverse-index.ts)
  *
  * Entries are keyed by a log ID (8 bytes, never reused) instead of the range. A log that is reset by a snapshot or
  * re-created gets a new ID, so leftover entries of the old one cannot be mistaken for its own.

@@ -11,14 +11,18 @@ export interface LogAppend {
   readonly entries?: readonly Entry[]
 }
 
+export type EntryTest = (entry: Entry, valueBytesMin: number) => boolean
+
 /** Term, vote, entries and snapshot point of all ranges of one store. Appends share syncs (group commit). */
 export interface LogStore {
   /**
    * Joins the next batch. Visible to `reader` at once. `onDurable` runs after the sync, in the order of the calls, also
    * for an append without anything to write. It never runs once the store is poisoned. For the right half of a split that
    * is not on disk yet (`Storage.split`) it also waits for that, unless only the hard state was written.
+   *
+   * @param hasLargeValues whether an entry mostly consists of values that applying it will put, and that have at least this size
    */
-  append(range: RangeId, change: LogAppend, onDurable: () => void): void
+  append(range: RangeId, change: LogAppend, onDurable: () => void, hasLargeValues?: EntryTest): void
   /** Reads all appended entries, durable or not. */
   reader(range: RangeId): LogReader
   /** Last appended index; the snapshot's if the log is empty. */

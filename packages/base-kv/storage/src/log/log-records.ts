@@ -30,6 +30,7 @@ import {
   writeU64,
   type ByteReader,
 } from '../byte-codec.ts'
+import type { LargeRecord } from '../engine.ts'
 import { logKeys } from './log-keys.ts'
 
 const VERSION = 1
@@ -65,6 +66,18 @@ export class EntryEncoder {
 }
 
 const identityAndVersion = Buffer.allocUnsafe(IDENTITY + 1)
+const NO_TAIL = new Uint8Array(0)
+
+/** The same record in parts, without a copy of the payload. */
+export function largeEntry(rangeBytes: Uint8Array, { index, term, type, data }: Entry): LargeRecord {
+  const head = Buffer.allocUnsafe(ENTRY_HEADER)
+  writeIdentity(identityAndVersion, rangeBytes, index)
+  identityAndVersion[IDENTITY] = head[0] = VERSION
+  writeU64(head, term, 5)
+  head[13] = type
+  head.writeUInt32LE(crc32(data, crc32(head.subarray(5), crc32(identityAndVersion))), 1)
+  return { head, value: data, tail: NO_TAIL, checksum: 0 }
+}
 
 /** @throws KvError Corrupt */
 export function decodeEntry(rangeBytes: Uint8Array, index: number, record: Uint8Array): Entry {

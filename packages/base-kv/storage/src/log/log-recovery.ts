@@ -18,7 +18,8 @@ import {
 } from './log-records.ts'
 import type { LogGarbage } from './log-flush.ts'
 import { NEXT_LOG_ID_VERSION, type FoundLogs } from './log-store.ts'
-import type { EngineView, IterateOptions, LogEngine, Pair } from '../engine.ts'
+import type { EngineView, LogEngine, Pair } from '../engine.ts'
+import { firstKey, pairs } from '../view-reads.ts'
 import { RangeLog } from './range-log.ts'
 
 /**
@@ -81,8 +82,13 @@ async function readEntries(view: EngineView, logs: readonly RangeLog[]): Promise
   for (const entries of found) {
     const { logId, snapshot } = entries.log
     await using iterator = view.iterate({ start: entryKey(logId, snapshot.index + 1), end: entryKey(logId + 1, 0) })
-    for (let page = await iterator.next(); page.length > 0; page = await iterator.next())
-      for (const pair of page) entries.add(pair)
+    try {
+      for (let page = await iterator.next(); page.length > 0; page = await iterator.next())
+        for (const pair of page) entries.add(pair)
+    } catch (thrown) {
+      // A value file is missing.
+      entries.fault ??= corruptionReason(thrown)
+    }
   }
   return found
 }
@@ -124,8 +130,8 @@ class FoundEntries {
 /** Entries that were compacted but not yet deleted. */
 async function compactedEntries(view: EngineView, log: RangeLog): Promise<LogGarbage[]> {
   const { logId, snapshot } = log
-  const first = await firstPair(view, { start: entryKey(logId, 0), end: entryKey(logId, snapshot.index + 1) })
-  return first === undefined ? [] : [{ logId, from: readEntryKey(asBuffer(first[0])).index, to: snapshot.index }]
+  const first = await firstKey(view, { start: entryKey(logId, 0), end: entryKey(logId, snapshot.index + 1) })
+  return first === undefined ? [] : [{ logId, from: readEntryKey(asBuffer(first)).index, to: snapshot.index, bytes: 0 }]
 }
 
 /** Logs that no replica owns: left over by a destroyed replica or an installed snapshot. */
@@ -133,13 +139,13 @@ async function orphanLogs(view: EngineView, owned: ReadonlySet<number>): Promise
   const garbage: LogGarbage[] = []
   let start: Uint8Array = logKeys.entries.start
   for (;;) {
-    const first = await firstPair(view, { start, end: logKeys.entries.end })
+    const first = await firstKey(view, { start, end: logKeys.entries.end })
     if (first === undefined) return garbage
-    const { logId, index: from } = readEntryKey(asBuffer(first[0]))
+    const { logId, index: from } = readEntryKey(asBuffer(first))
     start = entryKey(logId + 1, 0)
     if (owned.has(logId)) continue
-    const last = await firstPair(view, { start: first[0], end: start, reverse: true })
-    garbage.push({ logId, from, to: readEntryKey(asBuffer((last ?? first)[0])).index })
+    const last = await firstKey(view, { start: first, end: start, reverse: true })
+    garbage.push({ logId, from, to: readEntryKey(asBuffer(last ?? first)).index, bytes: 0 })
   }
 }
 
@@ -171,14 +177,4 @@ function corruptionReason(thrown: unknown): string {
 
 function rangeOf(key: Uint8Array): RangeId {
   return rangeIdFromBytes(key, 1)
-}
-
-export async function* pairs(view: EngineView, bounds: IterateOptions): AsyncGenerator<Pair> {
-  await using iterator = view.iterate({ ...bounds, pageBytes: 1024 * 1024 })
-  for (let page = await iterator.next(); page.length > 0; page = await iterator.next()) yield* page
-}
-
-export async function firstPair(view: EngineView, bounds: IterateOptions): Promise<Pair | undefined> {
-  await using iterator = view.iterate({ ...bounds, pagePairs: 1 })
-  return (await iterator.next())[0]
 }

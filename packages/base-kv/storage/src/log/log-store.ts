@@ -6,7 +6,7 @@ import { assert, fail, killPoint, type LogIndex, type RangeId, type ReplicaId } 
 import type { Entry, HardState, LogReader, SnapshotMeta } from '@base-kv/raft'
 import { ByteWriter, encodeRecord } from '../byte-codec.ts'
 import type { LogBatch } from '../engine.ts'
-import type { Renewal } from '../ports.ts'
+import type { Renewal, ValueFileSizes } from '../ports.ts'
 import { LogFlush, type LogFlushDeps, type LogGarbage } from './log-flush.ts'
 import { entryKey, logKeys } from './log-keys.ts'
 import {
@@ -16,10 +16,11 @@ import {
   encodeInstalling,
   encodeReplica,
   encodeTombstone,
+  largeEntry,
   type InstallingRecord,
   type Tombstone,
 } from './log-records.ts'
-import type { LogAppend, LogStats, LogStore } from './log-port.ts'
+import type { EntryTest, LogAppend, LogStats, LogStore } from './log-port.ts'
 import { RangeLog } from './range-log.ts'
 
 export const NEXT_LOG_ID_VERSION = 1
@@ -32,8 +33,12 @@ export interface FoundLogs {
   readonly garbage: readonly LogGarbage[]
 }
 
+export interface LogStoreDeps extends LogFlushDeps {
+  readonly sizes: ValueFileSizes
+}
+
 export class GroupLogStore implements LogStore {
-  readonly #deps: LogFlushDeps
+  readonly #deps: LogStoreDeps
   readonly #logs: Map<RangeId, RangeLog>
   readonly #tombstones: Map<RangeId, Tombstone>
   readonly #encoder = new EntryEncoder()
@@ -43,13 +48,18 @@ export class GroupLogStore implements LogStore {
   #entries = 0
   /** Replicas whose record must be written with the next batch. */
   readonly #changed = new Set<RangeLog>()
+  /** The entries of the next batch that have large values, and their size. */
+  readonly #large = new Set<Entry>()
+  #largeBytes = 0
 
-  constructor(deps: LogFlushDeps, found: FoundLogs) {
+  constructor(deps: LogStoreDeps, found: FoundLogs) {
     this.#deps = deps
     this.#logs = found.logs
     this.#tombstones = found.tombstones
     this.#nextLogId = found.nextLogId
     this.#flush = new LogFlush(deps, found.garbage, (batch) => {
+      if (this.#largeBytes > 0) this.#large.clear()
+      this.#largeBytes = 0
       if (this.#changed.size === 0) return
       for (const log of this.#changed) batch.put(log.key, encodeReplica(log.key, log.record))
       this.#changed.clear()
@@ -80,7 +90,7 @@ export class GroupLogStore implements LogStore {
     this.#flush.beforeFlush = run
   }
 
-  append(range: RangeId, change: LogAppend, onDurable: () => void): void {
+  append(range: RangeId, change: LogAppend, onDurable: () => void, hasLargeValues?: EntryTest): void {
     if (this.#deps.poison.error !== null) return
     const log = this.log(range)
     if (log.corruption !== '') fail(`replica of ${range} is corrupt and must not write its log`)
@@ -88,13 +98,14 @@ export class GroupLogStore implements LogStore {
     const { truncateFrom, entries } = change
     const logId = log.logId
     const truncateTo = log.last
+    const truncatedBytes = truncateFrom == null ? 0 : log.sizes.since(truncateFrom - 1)
     if (truncateFrom != null) log.truncate(truncateFrom)
-    if (entries !== undefined) for (const entry of entries) log.push(entry)
+    if (entries !== undefined) for (const entry of entries) this.#push(log, entry, hasLargeValues)
     const writes = truncateFrom != null || (entries !== undefined && entries.length > 0)
     const encode = !writes
       ? null
       : (batch: LogBatch) => {
-          if (truncateFrom != null) batch.delEntries(logId, truncateFrom, truncateTo)
+          if (truncateFrom != null) batch.delEntries(logId, truncateFrom, truncateTo, truncatedBytes)
           if (entries !== undefined) this.#putEntries(batch, log, logId, entries)
         }
     this.#flush.enqueue({
@@ -192,7 +203,7 @@ export class GroupLogStore implements LogStore {
     } else if (log.holds(snapshot)) {
       this.#compact(log, snapshot)
     } else {
-      this.#flush.discard({ logId: log.logId, from: log.snapshot.index + 1, to: log.last })
+      this.#flush.discard({ logId: log.logId, from: log.snapshot.index + 1, to: log.last, bytes: log.bytes })
       log.reset(snapshot, this.#nextLogId++)
       this.#changed.add(log)
     }
@@ -248,7 +259,7 @@ export class GroupLogStore implements LogStore {
   /** At startup, rolls back the right half of a split whose data was not persisted. Keeps its vote. */
   undoHalf(range: RangeId): Promise<void> {
     const log = this.log(range)
-    this.#flush.discard({ logId: log.logId, from: log.snapshot.index + 1, to: log.last })
+    this.#flush.discard({ logId: log.logId, from: log.snapshot.index + 1, to: log.last, bytes: log.bytes })
     log.reset(emptySnapshot, this.#nextLogId++)
     log.hardState = { ...log.hardState, commit: emptySnapshot.index }
     this.#changed.add(log)
@@ -263,7 +274,7 @@ export class GroupLogStore implements LogStore {
     const highest = Math.max(replica, log?.replica ?? 0, this.tombstone(range) ?? 0) as ReplicaId
     const tombstone = { replica: highest, isAbsorbed }
     if (log !== undefined) {
-      this.#flush.discard({ logId: log.logId, from: log.snapshot.index + 1, to: log.last })
+      this.#flush.discard({ logId: log.logId, from: log.snapshot.index + 1, to: log.last, bytes: log.bytes })
       log.reset(log.snapshot, log.logId)
       this.#changed.delete(log)
     }
@@ -331,14 +342,27 @@ export class GroupLogStore implements LogStore {
 
   #compact(log: RangeLog, point: SnapshotMeta): void {
     const from = log.snapshot.index + 1
+    const { bytes } = log
     log.compact(point)
     this.#changed.add(log)
-    this.#flush.discard({ logId: log.logId, from, to: point.index })
+    this.#flush.discard({ logId: log.logId, from, to: point.index, bytes: bytes - log.bytes })
+  }
+
+  #push(log: RangeLog, entry: Entry, hasLargeValues: EntryTest | undefined): void {
+    const { valueBytesMin } = this.#deps.sizes
+    log.push(entry)
+    if (entry.data.length < valueBytesMin || !hasLargeValues?.(entry, valueBytesMin)) return
+    this.#large.add(entry)
+    this.#largeBytes += entry.data.length
   }
 
   #putEntries(batch: LogBatch, log: RangeLog, logId: number, entries: readonly Entry[]): void {
-    for (const entry of entries)
-      batch.put(entryKey(logId, entry.index, this.#entryKey), this.#encoder.encode(log.rangeBytes, entry))
+    const separates = this.#largeBytes >= this.#deps.sizes.logBatchBytesMin
+    for (const entry of entries) {
+      const key = entryKey(logId, entry.index, this.#entryKey)
+      if (separates && this.#large.has(entry) && batch.putLarge) batch.putLarge(key, largeEntry(log.rangeBytes, entry))
+      else batch.put(key, this.#encoder.encode(log.rangeBytes, entry))
+    }
     this.#entries += entries.length
   }
 

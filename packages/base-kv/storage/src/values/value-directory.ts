@@ -1,0 +1,112 @@
+/** Value files in the file system. */
+import { closeSync, openSync, readSync } from 'node:fs'
+import { type FileHandle, open, rm, stat } from 'node:fs/promises'
+import { join } from 'node:path'
+import { KvError } from '@base-kv/base'
+import { makeDirectoryDurably, syncDirectory } from '../durable-file.ts'
+import { poolReads } from '../level/pool-reads.ts'
+import { namesIn } from '../raw/check-database.ts'
+import { type ValueDisk, valueFileName, type ValueReader } from './value-disk.ts'
+
+/** Files that stay open for reads on the event loop. A read on the thread pool opens its file itself. */
+const DESCRIPTORS_MAX = 64
+
+export class ValueDirectory implements ValueDisk {
+  readonly #directory: string
+  readonly #appending = new Map<number, FileHandle>()
+  readonly #descriptors = new Map<number, number>()
+  readonly #lines = { get: poolReads.line(), scan: poolReads.line() }
+
+  /** @param database the directory of the `data` database, so that a quarantine keeps the files with their references */
+  constructor(database: string) {
+    this.#directory = join(database, 'values')
+  }
+
+  async list(): Promise<Map<number, number>> {
+    const files = (await namesIn(this.#directory)).filter((name) => /^\d+\.val$/.test(name)).map(Number.parseFloat)
+    return new Map(await Promise.all(files.map(async (file) => [file, (await stat(this.#path(file))).size] as const)))
+  }
+
+  async append(file: number, values: readonly Uint8Array[]): Promise<void> {
+    try {
+      const handle = this.#appending.get(file) ?? (await this.#create(file))
+      const { bytesWritten } = await handle.writev(values)
+      // A write that fills the disk is short, and only the next one has the error.
+      if (bytesWritten < values.reduce((sum, { length }) => sum + length, 0))
+        await handle.writeFile(Buffer.concat(values).subarray(bytesWritten))
+      await handle.datasync()
+    } catch (thrown) {
+      throw this.#failure('write', file, thrown)
+    }
+  }
+
+  async seal(file: number): Promise<void> {
+    const handle = this.#appending.get(file)
+    this.#appending.delete(file)
+    await handle?.close()
+  }
+
+  read(file: number, offset: number, into: Uint8Array): boolean {
+    try {
+      return readSync(this.#descriptor(file), into, 0, into.length, offset) === into.length
+    } catch (thrown) {
+      return this.#unlessMissing(file, thrown)
+    }
+  }
+
+  load(file: number, offset: number, into: Uint8Array, reader: ValueReader): Promise<boolean> {
+    return this.#lines
+      [reader](async () => {
+        await using handle = await open(this.#path(file))
+        return (await handle.read(into, 0, into.length, offset)).bytesRead === into.length
+      })
+      .catch((thrown: unknown) => this.#unlessMissing(file, thrown))
+  }
+
+  async remove(file: number): Promise<void> {
+    // The space is freed by the last close, which can take long and so must not be the one on the event loop.
+    this.#closeDescriptor(file)
+    await this.seal(file)
+    await rm(this.#path(file), { force: true })
+  }
+
+  async close(): Promise<void> {
+    for (const file of this.#descriptors.keys()) this.#closeDescriptor(file)
+    for (const file of this.#appending.keys()) await this.seal(file)
+  }
+
+  async #create(file: number): Promise<FileHandle> {
+    await makeDirectoryDurably(this.#directory)
+    const handle = await open(this.#path(file), 'wx')
+    this.#appending.set(file, handle)
+    await syncDirectory(this.#directory)
+    return handle
+  }
+
+  #descriptor(file: number): number {
+    return this.#descriptors.getOrInsertComputed(file, () => {
+      const [oldest = 0] = this.#descriptors.keys()
+      if (this.#descriptors.size >= DESCRIPTORS_MAX) this.#closeDescriptor(oldest)
+      return openSync(this.#path(file), 'r')
+    })
+  }
+
+  #closeDescriptor(file: number): void {
+    const descriptor = this.#descriptors.get(file)
+    if (descriptor !== undefined) closeSync(descriptor)
+    this.#descriptors.delete(file)
+  }
+
+  #path(file: number): string {
+    return join(this.#directory, valueFileName(file))
+  }
+
+  #unlessMissing(file: number, thrown: unknown): false {
+    if ((thrown as NodeJS.ErrnoException).code === 'ENOENT') return false
+    throw this.#failure('read', file, thrown)
+  }
+
+  #failure(verb: 'read' | 'write', file: number, cause: unknown): KvError {
+    return new KvError('StorageFailed', `cannot ${verb} ${this.#path(file)}: ${String(cause)}`, { cause })
+  }
+}

@@ -1,0 +1,223 @@
+/** Decides which value files to rewrite or remove, so that the space of overwritten and deleted values comes back. */
+import { contains, KvError } from '@base-kv/base'
+import { keyBytes } from '../data/key-text.ts'
+import type { EngineSlice } from '../engine.ts'
+import { TaskTimer } from '../level/task-timer.ts'
+import type { Compacted, DiskSpace, StorageDeps } from '../ports.ts'
+import { bytesOf, leaveFile, liveSteps, type RewriteDeps } from './file-rewrite.ts'
+import { LiveSamples } from './live-samples.ts'
+import type { IndexEntry } from './reverse-index.ts'
+import type { SeparatedDatabase } from './separated-database.ts'
+import type { ValueFile, ValueFiles } from './value-files.ts'
+
+const MIB = 1024 * 1024
+/** The size of the files to that of their live values, above which the emptiest ones are rewritten. */
+const AMPLIFICATION_MAX = 1.35
+/** No file is rewritten for less garbage than this share, which the commands around its values can take by themselves. */
+const GARBAGE_SHARE_MIN = 0.05
+/** The pause between two passes for each key that a pass looks up. It keeps them to about 1% of a core. */
+const PAUSE_MS_PER_LOOKUP = 1
+/** A pass yields to the event loop after this many files. */
+const FILES_AT_ONCE = 8
+/** An active file is left alone until it has not been used for this many checks, since it would otherwise be replaced all the time. */
+const ACTIVE_CHECKS = 10
+/** Room that a step leaves for the writes of the databases. */
+const SPARE_BYTES = 4 * MIB
+
+export interface ValueReclaimerOptions {
+  readonly checkMs: number
+  /** Below this free space, read views no longer keep files. */
+  readonly diskFreeBytesMin: number
+}
+
+export interface ValueReclaimerDeps extends StorageDeps {
+  readonly files: ValueFiles
+  readonly databases: { readonly log: SeparatedDatabase; readonly data: SeparatedDatabase }
+  readonly space: { readonly newest: DiskSpace; check(): Promise<DiskSpace> }
+}
+
+interface Surveyed {
+  readonly file: ValueFile
+  readonly liveBytes: number
+}
+
+export class ValueReclaimer {
+  readonly #options: ValueReclaimerOptions
+  readonly #deps: ValueReclaimerDeps
+  readonly #samples: { readonly log: LiveSamples; readonly data: LiveSamples }
+  readonly #automatic: TaskTimer
+  readonly #requested: TaskTimer
+  #running: Promise<void> | null = null
+  #requests: Promise<unknown> = Promise.resolve()
+  /** Files are rewritten one at a time. Never rejects. */
+  #rewriting: Promise<unknown> = Promise.resolve()
+
+  constructor(options: ValueReclaimerOptions, deps: ValueReclaimerDeps) {
+    this.#options = options
+    this.#deps = deps
+    this.#samples = { log: new LiveSamples(deps.databases.log), data: new LiveSamples(deps.databases.data) }
+    this.#automatic = new TaskTimer(deps.timers)
+    this.#requested = new TaskTimer(deps.timers)
+  }
+
+  /** A store without value files runs no timer. */
+  start(): void {
+    const { files } = this.#deps
+    files.onCreated = () => void (this.#running ??= this.#run())
+    if (!files.isEmpty) files.onCreated()
+  }
+
+  /**
+   * Rewrites every file that has garbage and has held a value of these slices, after earlier requests.
+   * @returns the size of the files that have held such a value
+   * @throws KvError NoSpace, Corrupt, TryLater
+   */
+  compact(slices: readonly EngineSlice[], onStep: (bytes: number) => void): Promise<Compacted> {
+    const done = this.#requests.then(() => this.#compact(slices, onStep))
+    this.#requests = done.catch(() => {})
+    return done
+  }
+
+  /** Waits for the step in progress. */
+  async stop(): Promise<void> {
+    this.#automatic.stop()
+    this.#requested.stop()
+    await Promise.all([this.#running, this.#requests])
+  }
+
+  async #run(): Promise<void> {
+    const { databases, space, log } = this.#deps
+    const timer = this.#automatic
+    const lookups = (): number => this.#samples.log.lookups + this.#samples.data.lookups
+    let settledAt = ''
+    let pauseMs = 0
+    let isFailing = false
+    while (!timer.isStopped) {
+      try {
+        await timer.sleep(Math.max(this.#options.checkMs, space.newest.low ? 0 : pauseMs))
+        await this.#removeRetired()
+        const state = `${databases.log.batches} ${databases.data.batches} ${space.newest.low}`
+        const before = lookups()
+        if (state !== settledAt && (await this.#pass())) settledAt = state
+        pauseMs = (lookups() - before) * PAUSE_MS_PER_LOOKUP
+        isFailing = false
+      } catch (thrown) {
+        if (!(thrown instanceof KvError)) throw thrown
+        if (!timer.isStopped && !isFailing) log.warn('cannot reclaim disk space', { error: String(thrown) })
+        isFailing = true
+      }
+    }
+  }
+
+  /** @returns whether it has considered all files, so that only another write can leave more to do */
+  async #pass(): Promise<boolean> {
+    const { files, space } = this.#deps
+    const { all } = files
+    const ready = all.filter((file) => this.#isReady(file))
+    const surveyed = await this.#survey(ready)
+    const liveBytes = surveyed.reduce((sum, one) => sum + one.liveBytes, 0)
+    const allowedBytes = (space.newest.low ? 1 : AMPLIFICATION_MAX) * liveBytes
+    let excessBytes = surveyed.reduce((sum, { file }) => sum + file.bytes, -allowedBytes)
+    for (const one of surveyed.sort((a, b) => garbageShare(b) - garbageShare(a))) {
+      if (one.liveBytes > 0 && (excessBytes <= 0 || garbageShare(one) < GARBAGE_SHARE_MIN)) break
+      await this.#rewrite(one.file, this.#automatic)
+      excessBytes -= one.file.bytes - one.liveBytes
+    }
+    return ready.length === all.length
+  }
+
+  /** A file that a long read keeps is not worth a rewrite, which would only take more space. */
+  #isReady(file: ValueFile): boolean {
+    const { files, clock, space } = this.#deps
+    const { checkMs } = this.#options
+    const nowMs = clock.monotonicMs()
+    if (nowMs - file.usedMs < checkMs * (file.isActive && !space.newest.low ? ACTIVE_CHECKS : 1)) return false
+    return this.#breaksPins || files.pinsOf(file).every(({ sinceMs }) => nowMs - sinceMs < ACTIVE_CHECKS * checkMs)
+  }
+
+  async #survey(files: readonly ValueFile[]): Promise<Surveyed[]> {
+    const surveyed: Surveyed[] = []
+    for (const [at, file] of files.entries()) {
+      if (at % FILES_AT_ONCE === 0) await this.#automatic.sleep(0)
+      const log = await this.#samples.log.estimate(file)
+      const data = await this.#samples.data.estimate(file)
+      // Otherwise the log would keep the reverse index of every entry whose values still exist.
+      if (log.hasIndex && log.liveBytes === 0) {
+        await this.#inTurn(() => leaveFile(this.#deps.databases.log, file, this.#steps(this.#automatic)))
+        this.#samples.log.forget(file)
+      }
+      // Bytes that both refer to count twice, since a rewrite would copy them twice.
+      surveyed.push({ file, liveBytes: Math.min(file.bytes, log.liveBytes + data.liveBytes) })
+    }
+    return surveyed
+  }
+
+  async #compact(slices: readonly EngineSlice[], onStep: (bytes: number) => void): Promise<Compacted> {
+    const { files, databases } = this.#deps
+    const timer = this.#requested
+    const isInside = ({ key }: IndexEntry): boolean => slices.some((slice) => contains(slice, keyBytes(key)))
+    const sizes = { bytesBefore: 0, bytesAfter: 0 }
+    for (const file of files.all) {
+      timer.throwIfStopped()
+      const { entries } = await databases.data.index.read(file.id)
+      if (!entries.some(isInside)) continue
+      let liveBytes = 0
+      for (const database of [databases.log, databases.data]) {
+        const own = database === databases.data ? entries : (await database.index.read(file.id)).entries
+        for await (const live of liveSteps(database, own, () => timer.sleep(0))) liveBytes += bytesOf(live)
+      }
+      const { bytes } = file
+      sizes.bytesBefore += bytes
+      sizes.bytesAfter +=
+        garbageShare({ file, liveBytes }) < GARBAGE_SHARE_MIN ? bytes : await this.#rewrite(file, timer)
+      onStep(bytes)
+    }
+    await this.#removeRetired()
+    return sizes
+  }
+
+  /** @returns the bytes that were copied */
+  #rewrite(file: ValueFile, timer: TaskTimer): Promise<number> {
+    const { files, databases } = this.#deps
+    return this.#inTurn(async () => {
+      if (!files.find(file.id)) return 0
+      const logBytes = await leaveFile(databases.log, file, this.#steps(timer))
+      const dataBytes = await leaveFile(databases.data, file, this.#steps(timer))
+      files.retire(file)
+      await this.#removeRetired()
+      return logBytes + dataBytes
+    })
+  }
+
+  #steps(timer: TaskTimer): RewriteDeps {
+    const { files, space } = this.#deps
+    const beforeStep = async (bytes: number): Promise<void> => {
+      await timer.sleep(0)
+      if (bytes === 0 || (await space.check()).freeBytes >= bytes + SPARE_BYTES) return
+      throw new KvError(
+        'NoSpace',
+        `compaction needs ${Math.ceil((bytes + SPARE_BYTES) / MIB)} MiB of free disk space`,
+        {
+          hint: "delete the file `ballast` in the node's first store directory, then retry",
+        },
+      )
+    }
+    return { files, beforeStep }
+  }
+
+  #inTurn<T>(rewrite: () => Promise<T>): Promise<T> {
+    const done = this.#rewriting.then(rewrite)
+    this.#rewriting = done.catch(() => {})
+    return done
+  }
+
+  get #breaksPins(): boolean {
+    return this.#deps.space.newest.freeBytes < this.#options.diskFreeBytesMin
+  }
+
+  #removeRetired(): Promise<void> {
+    return this.#deps.files.removeRetired(this.#breaksPins)
+  }
+}
+
+const garbageShare = ({ file, liveBytes }: Surveyed): number => 1 - liveBytes / Math.max(1, file.bytes)
