@@ -115,7 +115,9 @@ export class StoreRestore {
       const saved = parseRangeId(savedId)
       assert(saved, 'a backup has valid range IDs')
       const id = rangeId(this.#options.epoch, saved.id)
-      return void this.#ranges.set(savedId, await this.#begin(id, voters, decodeState(part.state)))
+      this.#ranges.set(savedId, await this.#begin(id, voters, decodeState(part.state)))
+      // The level decides whether large values go to value files.
+      return this.#storage.enableLevel(this.level)
     }
     const range = this.#ranges.get(savedId)
     assert(range, 'a range begins with its header')
