@@ -12,7 +12,9 @@ import { commands } from './commands/table.ts'
 import { KV_STORE, type KvLimits, tryDecode } from './kv-commands.ts'
 import { type KvQueryDeps, queries } from './kv-queries.ts'
 import { KvReplica } from './kv-replica.ts'
+import { longFieldBytes } from './request-readers.ts'
 import { toKey } from './spans.ts'
+import { readMeta } from './state/entry.ts'
 import { KvState } from './state/kv-state.ts'
 
 /** The size of a stored value is unknown before apply, so each read is assumed to be large. */
@@ -67,6 +69,10 @@ export class KvCoprocessor implements Coprocessor {
     return (commands.get(kind)?.reads(body) ?? 0) * READ_WEIGHT_BYTES
   }
 
+  largeValueBytes(body: Uint8Array, valueBytesMin: number): number {
+    return longFieldBytes(body, valueBytesMin)
+  }
+
   mutate(kind: number, body: Uint8Array, state: RangeWriter): Uint8Array | KvError {
     return this.#replica ? this.#replica.mutate(kind, body, state) : applyLevel1(kind, body, state)
   }
@@ -81,10 +87,11 @@ export class KvCoprocessor implements Coprocessor {
   rehearse(kind: number, body: Uint8Array, pairs: RangeWriter): void {
     const command = commands.get(kind)
     const state = this.#replica?.state
-    for (const key of command?.readKeys?.(body) ?? []) pairs.get(key)
+    for (const key of command?.readKeys?.(body) ?? []) readMeta(pairs, key)
     const readsAll = state?.mayExpire && !command?.deletesUnread
     if (!readsAll && !state?.feeds.size) return
-    for (const key of command?.deletedKeys?.(body) ?? []) if (readsAll || state?.feeds.watches(key)) pairs.get(key)
+    for (const key of command?.deletedKeys?.(body) ?? [])
+      if (readsAll || state?.feeds.watches(key)) readMeta(pairs, key)
   }
 
   query(kind: number, body: Uint8Array, state: RangeReader): Uint8Array | Promise<Uint8Array> {

@@ -112,13 +112,23 @@ interface Page {
 const isEmptyFrom = ({ start, end }: Boundary, border: Uint8Array | null, reverse: boolean): boolean =>
   reverse ? compareStarts(start, border) >= 0 : compareEnds(border, end) >= 0
 
-async function readPairs({ reverse, limit }: v1.ScanRequest, asked: Boundary, state: RangeReader): Promise<Page> {
+async function readPairs(
+  { reverse, limit, keysOnly }: v1.ScanRequest,
+  asked: Boundary,
+  state: RangeReader,
+): Promise<Page> {
   const { boundary } = state
   if (!contains(boundary, firstOfScan(asked, reverse))) throw outside()
   await using view = state.readView(asked)
   const pagePairs = Math.min(limit || limits.scanPageKeysMax, limits.scanPageKeysMax)
   const range = intersect(asked, boundary) ?? { start: EMPTY, end: EMPTY }
-  await using iterator = view.scan('user', { ...range, reverse, pageBytes: limits.scanPageBytes, pagePairs })
+  await using iterator = view.scan('user', {
+    ...range,
+    reverse,
+    pageBytes: limits.scanPageBytes,
+    pagePairs,
+    mayOmitValues: keysOnly,
+  })
   const pairs = await iterator.next()
   // Looking ahead saves a short scan its second request. A page that ended at its size has more to come.
   const isShort = pairs.length > 0 && pairs.length < Math.min(limit, pagePairs) && sizeOf(pairs) < limits.scanPageBytes

@@ -88,6 +88,14 @@ export function refuseLongRequest(body: Uint8Array): KvError | undefined {
   })
 }
 
+/** The size of the message's fields that have at least `bytesMin`. A value, or a write of a batch or transaction, is such a field. */
+export function longFieldBytes(body: Uint8Array, bytesMin: number): number {
+  let bytes = 0
+  for (let at = 0, end = fieldEnd(body, 0); end <= body.length; at = end, end = fieldEnd(body, at))
+    if (end - at >= bytesMin) bytes += end - at
+  return bytes
+}
+
 function hasWholeRequests(frame: Uint8Array): boolean {
   for (let at = 0; at < frame.length;) {
     const end = fieldEnd(frame, at)

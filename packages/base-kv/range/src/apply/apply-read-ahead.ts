@@ -90,7 +90,8 @@ export class ApplyReadAhead {
       unfinished = unfinished.concat(this.#rehearsals(next, 0).rehearsals)
       this.#lastIndex = next.index
     }
-    const peek: Peek = (key) => (values.has(key) ? values.use(() => data.getStored('user', key)) : null)
+    const peek: Peek = (key, mayOmitValue) =>
+      values.has(key) ? values.use(() => data.getStored('user', key, mayOmitValue)) : null
     for (let round = 0; round < ROUNDS_MAX && unfinished.length > 0; round++) {
       const missing = unfinished.map((rehearsal) => rehearsal.run(peek))
       unfinished = unfinished.filter((_, at) => missing[at]?.length)
@@ -105,7 +106,8 @@ export class ApplyReadAhead {
     if (named.length > 0) yield named
     if (named.length + skipped < MANY_KEYS) return
     // The named keys, such as busy sessions, may be in memory, while the keys that they lead to are not.
-    const peek: Peek = (key) => (data.areReadsSlow ? null : values.use(() => data.getStored('user', key)))
+    const peek: Peek = (key, mayOmitValue) =>
+      data.areReadsSlow ? null : values.use(() => data.getStored('user', key, mayOmitValue))
     const chosen = rehearsals.slice(0, DEEP_COMMANDS)
     for (const rehearsal of chosen) rehearsal.run(peek, DEEP_READS / chosen.length)
   }

@@ -92,7 +92,7 @@ export class CoprocessorHost {
         return state.floor()
       },
       get: (key) => state.data().get('user', key),
-      getStored: (key) => state.data().getStored('user', key),
+      getStored: (key, mayOmitValue) => state.data().getStored('user', key, mayOmitValue),
       whenLoaded: (keys, read) => new QueryReader(this.#source, null).whenLoaded(keys, read),
       readView: () => state.data().readView(),
     }
@@ -373,7 +373,7 @@ export class CoprocessorHost {
         return state.floor()
       },
       get: (key) => meteredGet(state.data(), key, window, this.#usage),
-      getStored: (key) => meteredGetStored(state.data(), key, window, this.#usage),
+      getStored: (key, mayOmitValue) => meteredGetStored(state.data(), key, window, this.#usage, mayOmitValue),
       put: (key, value, meta) => {
         const drawn = begins(key, value.length)
         state.data().put('user', key, value, meta)

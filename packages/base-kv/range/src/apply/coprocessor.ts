@@ -61,8 +61,11 @@ export interface RangeReader {
   /** New revisions must be above this number. */
   readonly floor: number
   get(key: Key): Uint8Array | undefined
-  /** Like `get`, with the pair's metadata. Present from level 2 on. */
-  getStored?(key: Key): StoredValue | undefined
+  /**
+   * Like `get`, with the pair's metadata. Present from level 2 on.
+   * @param mayOmitValue saves the read of a large value. Replicas differ in which values they omit, so the caller must not use it.
+   */
+  getStored?(key: Key, mayOmitValue?: boolean): StoredValue | undefined
   /**
    * Whether the store's gets have recently waited for the disk. Absent in the reader that `reset` gets.
    */
@@ -172,6 +175,11 @@ export interface Coprocessor {
    * entries. Called on the leader with the result of `complete`; absent means 0.
    */
   weight?(kind: number, body: Uint8Array): number
+  /**
+   * About how much of the body consists of values of at least `valueBytesMin` that `mutate` puts without copying them. The log
+   * and the data can then share their bytes on the disk. Called on every replica, and must not throw; absent means 0.
+   */
+  largeValueBytes?(body: Uint8Array, valueBytesMin: number): number
   /**
    * Whether the command only removes data, or is needed to remove it. The leader accepts such commands while its disk is
    * low. Called after `check` has passed; absent means false.

@@ -53,8 +53,8 @@ export class QueryReader implements Required<RangeReader> {
     return meteredGet(this.#current().data(), key, this.#source.window, this.#usage)
   }
 
-  getStored(key: Key): StoredValue | undefined {
-    return meteredGetStored(this.#current().data(), key, this.#source.window, this.#usage)
+  getStored(key: Key, mayOmitValue?: boolean): StoredValue | undefined {
+    return meteredGetStored(this.#current().data(), key, this.#source.window, this.#usage, mayOmitValue)
   }
 
   get areReadsSlow(): boolean {
@@ -120,10 +120,11 @@ export function meteredGetStored(
   key: Key,
   window: LoadWindow,
   usage: RequestUsage | null,
+  mayOmitValue?: boolean,
 ): StoredValue | undefined {
-  if (usage === null) return data.getStored('user', key)
+  if (usage === null) return data.getStored('user', key, mayOmitValue)
   const isSampled = window.reads()
-  const stored = data.getStored('user', key)
+  const stored = data.getStored('user', key, mayOmitValue)
   if (isSampled) window.accessed(key)
   const bytes = key.length + (stored ? (isPlain(stored) ? stored : stored.value).length : 0)
   window.got(bytes)

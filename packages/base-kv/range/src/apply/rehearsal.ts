@@ -18,7 +18,7 @@ export interface RehearsalDeps {
 }
 
 /** A key's value, or null if it is not loaded. */
-export type Peek = (key: string) => StoredValue | undefined | null
+export type Peek = (key: string, mayOmitValue?: boolean) => StoredValue | undefined | null
 
 export class Rehearsal {
   readonly #kind: number
@@ -46,11 +46,11 @@ export class Rehearsal {
     // Until a value has been read, the keys are those that the command names itself, and are certain to be needed.
     let hasReadValue = false
     const missingMax = Math.max(1, seen.size) * GROWTH
-    const getStored = (key: Key): StoredValue | undefined => {
+    const getStored = (key: Key, mayOmitValue?: boolean): StoredValue | undefined => {
       const name = keyText(key)
       if (written.has(name)) return written.get(name)
       if (++reads > readsMax) throw ENOUGH_KEYS
-      const value = peek(name)
+      const value = peek(name, mayOmitValue)
       hasReadValue ||= Boolean(value)
       if (value === null && !seen.has(name)) missing.push(name)
       seen.add(name)
@@ -66,7 +66,7 @@ export class Rehearsal {
       },
       put: (key, value) => void written.set(keyText(key), value),
       delete: (key) => void written.set(keyText(key), undefined),
-      unindex: (key) => void getStored(key),
+      unindex: (key) => void getStored(key, true),
       putLate() {},
       expireIdempotencyRecord() {},
       late: () => undefined,

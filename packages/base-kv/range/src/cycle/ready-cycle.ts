@@ -6,8 +6,10 @@
  */
 import { killPoint, type StoreId } from '@base-kv/base'
 import { EntryType, type Message, type Ready } from '@base-kv/raft'
+import type { EntryTest } from '@base-kv/storage'
 import type { Applier } from '../apply/applier.ts'
 import { encodeCommands, isControlEntry } from '../log/command-batch.ts'
+import { largeValueTest } from '../log/large-values.ts'
 import type { Leadership } from './leadership.ts'
 import type { ReadPath } from '../read/read-path.ts'
 import type { SnapshotIn } from '../snapshot/snapshot-in.ts'
@@ -39,11 +41,13 @@ export interface Writes {
 export class ReadyCycle implements Writes {
   readonly #context: ReplicaContext
   readonly #parts: CycleParts
+  readonly #hasLargeValues: EntryTest
   #extraEntries = 0
 
   constructor(context: ReplicaContext, parts: CycleParts) {
     this.#context = context
     this.#parts = parts
+    this.#hasLargeValues = largeValueTest(context.host.coprocessor)
   }
 
   /** Only one entry is in flight, unless a large batch is waiting or the quorum is far away (pipeline-depth.ts). */
@@ -141,10 +145,11 @@ export class ReadyCycle implements Writes {
       if (isControlEntry(entry)) raft.announceUpTo(entry.index)
       if (entry.type === EntryType.config) changesMembers = true
     }
-    storage.log.append(id, ready, () => {
+    const onDurable = (): void => {
       if (changesMembers && !this.#context.closed) killPoint('members.logged')
       this.#persisted(persistId, messagesAfterPersist)
-    })
+    }
+    storage.log.append(id, ready, onDurable, this.#hasLargeValues)
   }
 
   #persisted(persistId: number, messages: readonly Message[]): void {

@@ -6,7 +6,7 @@ import { checkKey, checkValue, EMPTY, KvCommand, type KvLimits, type Sized } fro
 import { encodePutReply } from '../put-reply.ts'
 import { putSizes, readKey, readPut } from '../request-readers.ts'
 import { toKey } from '../spans.ts'
-import { readEntry } from '../state/entry.ts'
+import { readMeta } from '../state/entry.ts'
 import { type Applying, claimFirstKey, type Command, onlyFirstKey, refuseWrite, writesFirstKey } from './command.ts'
 
 const ONE_KEY = {
@@ -56,7 +56,7 @@ export const keyCommands: readonly Command[] = [
       const refusal = refuseWrite(range, key)
       if (refusal) return refusal
       const reports = state.level >= replayLevels.writeResults
-      const old = reports ? readEntry(pairs, key) : undefined
+      const old = reports ? readMeta(pairs, key) : undefined
       state.delete(pairs, key, state.advance(), false, old)
       if (!reports) return EMPTY
       return old ? FOUND : NOT_FOUND

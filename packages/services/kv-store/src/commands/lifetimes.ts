@@ -3,7 +3,7 @@ import { v1 } from '@base-kv/protocol'
 import { replayLevels } from '@base-kv/range'
 import { checkKeysAt, checkTtl, EMPTY, KvCommand, locked, outside } from '../kv-commands.ts'
 import { holds, toKey } from '../spans.ts'
-import { expiryVersion, type KeyAt, lifetimeOf, readEntry, toKeyAt } from '../state/entry.ts'
+import { expiryVersion, type KeyAt, lifetimeOf, readEntry, readMeta, toKeyAt } from '../state/entry.ts'
 import { type Applying, type Command, FROM_NODE, leaderTime, NO_KEYS, refuseWrite, withTime } from './command.ts'
 
 const keysOf = (body: Uint8Array): v1.RemoveRequest['keys'] => v1.RemoveRequest.decode(body).keys
@@ -65,7 +65,7 @@ export const lifetimeCommands: readonly Command[] = [
       if (refusal) return refusal
       let count = 0
       for (const { key, revision } of keys.slice(0, handled)) {
-        const entry = readEntry(pairs, key)
+        const entry = readMeta(pairs, key)
         if (entry?.revision !== revision) continue
         state.delete(pairs, key, state.advance(), false, entry)
         count++
@@ -87,7 +87,7 @@ export const lifetimeCommands: readonly Command[] = [
       const { state, pairs } = range
       const keys = keysOf(body).map(toKeyAt)
       for (const { key, revision: version } of keys) {
-        const entry = refuseWrite(range, key) ? undefined : readEntry(pairs, key)
+        const entry = refuseWrite(range, key) ? undefined : readMeta(pairs, key)
         if (!entry || expiryVersion(entry.revision, lifetimeOf(entry)) !== version) continue
         state.delete(pairs, key, state.advance(), true, entry)
       }

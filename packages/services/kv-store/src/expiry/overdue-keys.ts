@@ -7,7 +7,7 @@ import type { Command } from '../commands/command.ts'
 import { KvCommand } from '../kv-commands.ts'
 import type { ExpiringReplica } from '../led-range.ts'
 import { holds } from '../spans.ts'
-import { readEntry } from '../state/entry.ts'
+import { readMeta } from '../state/entry.ts'
 import type { Expirer } from './expirer.ts'
 
 export interface OverdueKeysDeps {
@@ -47,7 +47,7 @@ export class OverdueKeys {
     const own = keys.map(keyText).filter((key) => holds(span, key))
     const deleting = whenLoaded(reader, own, () => {
       const entries = own.flatMap((key) => {
-        const stored = readEntry(reader, key)
+        const stored = readMeta(reader, key)
         return (stored && entryOf(key, stored)) ?? []
       })
       return this.#delete(which === 'all' ? entries : entries.filter(({ lease }) => !lease))

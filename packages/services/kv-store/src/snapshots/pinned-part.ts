@@ -64,7 +64,7 @@ export class PinnedPart {
   resolve(committed: ReadonlyMap<string, Decision>): void {
     const changes: Change[] = []
     const pairs: PairWriter = {
-      get: () => undefined,
+      getStored: () => undefined,
       unindex() {},
       put: (key, value, meta = FIRST_META) => void changes.push([toKey(keyBytes(key)), [keyBytes(key), value, meta]]),
       delete: (key) => void changes.push([toKey(keyBytes(key)), null]),
@@ -93,7 +93,7 @@ export class PinnedPart {
     const { reverse, keysOnly, metadata } = request
     const [span = { start: '', end: '' }] = clip([asked], this.span)
     const pagePairs = Math.min(request.limit || limits.scanPageKeysMax, limits.scanPageKeysMax)
-    await using iterator = this.view.scan('user', { ...toBoundary(span), reverse, pagePairs })
+    await using iterator = this.view.scan('user', { ...toBoundary(span), reverse, pagePairs, mayOmitValues: keysOnly })
     const stored = await iterator.next()
     const last = stored.at(-1)?.[0]
     const read = !last ? span : reverse ? { ...span, start: toKey(last) } : { ...span, end: successor(toKey(last)) }

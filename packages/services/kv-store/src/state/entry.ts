@@ -1,7 +1,7 @@
 /** A stored pair as kv.store sees it: a value, a revision and perhaps a lifetime. */
 import { v1 } from '@base-kv/protocol'
 import type { RangeReader } from '@base-kv/range'
-import { isPlain, type Key, keyBytes, type PairMeta, type VersionedValue } from '@base-kv/storage'
+import { isPlain, type Key, keyBytes, type PairMeta, type StoredValue, type VersionedValue } from '@base-kv/storage'
 import { toKey } from '../spans.ts'
 
 export interface KeyAt {
@@ -29,10 +29,15 @@ export const toKeyAt = ({ key, revision }: v1.KeyAt.$Properties): KeyAt => ({
 
 export const keyAtToWire = ({ key, revision }: KeyAt): v1.KeyAt.$Properties => ({ key: keyBytes(key), revision })
 
-export function readEntry(pairs: Pick<RangeReader, 'getStored'>, key: Key): VersionedValue | undefined {
-  const stored = pairs.getStored?.(key)
-  return stored && isPlain(stored) ? { ...FIRST_META, value: stored } : stored
-}
+const toEntry = (stored: StoredValue | undefined): VersionedValue | undefined =>
+  stored && isPlain(stored) ? { ...FIRST_META, value: stored } : stored
+
+export const readEntry = (pairs: Pick<RangeReader, 'getStored'>, key: Key): VersionedValue | undefined =>
+  toEntry(pairs.getStored?.(key))
+
+/** Like `readEntry`, for a caller that does not use the value. A large one may be left out. */
+export const readMeta = (pairs: Pick<RangeReader, 'getStored'>, key: Key): VersionedValue | undefined =>
+  toEntry(pairs.getStored?.(key, true))
 
 export const toLifetime = ({ ttlMs, deadlineMs, renewedAt, lease }: v1.KeyLifetime.$Properties): Lifetime => ({
   ttlMs: ttlMs ?? 0,

@@ -12,7 +12,7 @@ import { END, type Span, successor } from '../spans.ts'
 import { TxnTable } from '../txn/txn-table.ts'
 import { Feeds } from '../watch/feeds.ts'
 import { History, type HistoryEvent } from '../watch/history.ts'
-import { FIRST_META, type Lifetime, toMeta } from './entry.ts'
+import { FIRST_META, type Lifetime, readMeta, toMeta } from './entry.ts'
 import { RecordName } from './records.ts'
 
 export interface KvStateDeps {
@@ -41,7 +41,7 @@ const DETACHED: KvStateDeps = {
   written() {},
 }
 
-export type PairWriter = Pick<RangeWriter, 'get' | 'put' | 'delete' | 'unindex'>
+export type PairWriter = Pick<RangeWriter, 'getStored' | 'put' | 'delete' | 'unindex'>
 
 export class KvState {
   readonly txns: TxnTable
@@ -152,7 +152,7 @@ export class KvState {
   }
 
   #delete(pairs: PairWriter, key: string, revision: number, expired: boolean): void {
-    if (this.feeds.watches(key) && pairs.get(key) !== undefined) this.#record(key, null, revision, expired)
+    if (this.feeds.watches(key) && readMeta(pairs, key)) this.#record(key, null, revision, expired)
     pairs.delete(key)
     this.#deps.written(key, false)
   }

@@ -26,7 +26,7 @@ export function planRestore(ranges: readonly { readonly local: Iterable<Pair> }[
     const writes: RestoredRange['writes'] = []
     if (!before) return { local: [], writes }
     const pairs: PairWriter = {
-      get: () => undefined,
+      getStored: () => undefined,
       unindex() {},
       put: (key, value, meta) => void writes.push({ key: keyBytes(key), value, ...(meta && { meta }) }),
       delete: (key) => void writes.push({ key: keyBytes(key), value: null }),
