@@ -1,5 +1,6 @@
 /** Commands and queries that a node sends through its own gateway. */
 import { KvError } from '@base-kv/base'
+import { v1 } from '@base-kv/protocol'
 import type { Deadline, Gateway } from '@base-kv/server'
 import { type Key, keyBytes } from '@base-kv/storage'
 import { EMPTY } from './kv-commands.ts'
@@ -27,12 +28,15 @@ export class Caller {
     return this.#execute(key, true, kind, body, maxWaitMs)
   }
 
-  /**
-   * Linearizable.
-   * @throws KvError
-   */
-  read(key: Key, kind: number, body: Uint8Array, maxWaitMs = 0): Promise<Uint8Array> {
-    return this.#execute(key, false, kind, body, maxWaitMs)
+  /** @throws KvError */
+  read(
+    key: Key,
+    kind: number,
+    body: Uint8Array,
+    maxWaitMs = 0,
+    consistency = v1.Consistency.LINEARIZABLE,
+  ): Promise<Uint8Array> {
+    return this.#execute(key, false, kind, body, maxWaitMs, consistency)
   }
 
   /** The key's range as this node believes it to be; null if it has no replica of it and knows no leader. */
@@ -41,13 +45,20 @@ export class Caller {
     return boundary && toSpan(boundary)
   }
 
-  #execute(key: Key, write: boolean, kind: number, body: Uint8Array, maxWaitMs: number): Promise<Uint8Array> {
+  #execute(
+    key: Key,
+    write: boolean,
+    kind: number,
+    body: Uint8Array,
+    maxWaitMs: number,
+    consistency = v1.Consistency.LINEARIZABLE,
+  ): Promise<Uint8Array> {
     const request = {
       store: this.#store,
       key: keyBytes(key),
       write,
       kind,
-      consistency: 0,
+      consistency,
       body,
       deadline: this.#deadline,
       maxWaitMs,

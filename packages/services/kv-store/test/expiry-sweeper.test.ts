@@ -1,5 +1,6 @@
 /** What expiry costs, and what it leaves in the index, on simulated nodes. Stale reads show what the sweeper has done by itself. */
 import { expect, jest } from '@jest/globals'
+import { v1 } from '@base-kv/protocol'
 import { lead, noBalancers, sleep, splitAt, startNodes, test } from '@base-kv/sim/nodes'
 import { KvReplica } from '../src/kv-replica.ts'
 
@@ -26,6 +27,25 @@ test('a living lease is polled once a second, and none of its keys is read', asy
   await lease.release()
   await sleep(1_500)
   expect([await stored(client, 'key/'), await indexed(cluster)]).toEqual([0, [0]])
+})
+
+test('a range with a living lease hibernates, and its keys still end with the lease', async () => {
+  const { client, nodes } = await start(3)
+  await client.put('key', '', { lease: await client.lease({ ttlMs: 20_000, keepAlive: false }) })
+  await sleep(15_000)
+  expect(nodes.map(({ range }) => range.driver.isHibernating)).toEqual([true, true, true])
+  await sleep(6_500)
+  expect(await stored(client, 'key')).toBe(0)
+})
+
+test('a stale read alone does not end a lease', async () => {
+  const { client } = await start(1)
+  await client.put('key', '', { lease: await client.lease({ ttlMs: 20_000, keepAlive: false }) })
+  await sleep(2_000)
+  const states = jest.spyOn(KvReplica.prototype, 'leaseStates')
+  states.mockClear().mockReturnValueOnce(v1.LeaseStates.encode({ ended: [true] }).finish())
+  await sleep(3_000)
+  expect([await stored(client, 'key'), states.mock.calls.length]).toEqual([1, 4])
 })
 
 test('a key has one entry, however often it is written, renewed or incremented', async () => {

@@ -54,7 +54,12 @@ export class Expirer {
     this.#deps = deps
     this.#commands = new ExpireCommands(caller)
     this.#sweeper = new Sweeper({ ...deps, commands: this.#commands, readFailed: this.#readFailed })
-    this.#leases = new LeasePolls(leasesMax, { index, caller, ended: (lane) => this.#sweeper.leaseEnded(lane) })
+    this.#leases = new LeasePolls(leasesMax, {
+      index,
+      caller,
+      leads: (key) => deps.rangeOf(key) !== null,
+      ended: (lane) => this.#sweeper.leaseEnded(lane),
+    })
     this.#upkeep = new IndexUpkeep({ ...deps, isStopped: () => this.#isStopped })
     index.onAdded = (entry, isNew) => (entry.lease ? this.#leases.added(entry) : this.#sweeper.added(entry, isNew))
     this.#sweeper.examineAgain()

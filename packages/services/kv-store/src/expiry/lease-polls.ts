@@ -9,6 +9,8 @@ const PAGE_ENTRIES = 256
 export interface LeasePollsDeps {
   readonly index: ExpiryIndex
   readonly caller: Caller
+  /** Whether this node leads the key's range. */
+  leads(key: string): boolean
   ended(lane: string): void
 }
 
@@ -52,13 +54,14 @@ export class LeasePolls {
     const idle = [...this.#leases].filter(([lane]) => !this.#polling.has(lane))
     for (const [lane] of idle) this.#polling.add(lane)
     const leases = idle.map(([, lease]) => lease)
-    await pollLeases(this.#deps.caller, leases, (asked, ended) => {
+    const answered = (asked: readonly KeyAt[], ended: readonly KeyAt[]): void => {
       for (const lease of asked) this.#polling.delete(leaseLane(lease))
       for (const lane of ended.map(leaseLane)) {
         this.#leases.delete(lane)
         this.#deps.ended(lane)
       }
-    })
+    }
+    await pollLeases(this.#deps.caller, leases, answered, this.#deps.leads)
   }
 
   async #read(): Promise<void> {
