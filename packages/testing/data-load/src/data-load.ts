@@ -3,7 +3,7 @@ import type { Mirror as AtomicMirror } from '@base-kv/client/internal'
 import { checkedMirror, loadMirror, mirrorDifference } from './atomic-mirror.ts'
 import { audit, batch, transfer } from './bank.ts'
 import { sharedCounter } from './counter.ts'
-import { abandonLease, lockContest } from './expiry.ts'
+import { abandonLease, keepLifetimes, lockContest } from './expiry.ts'
 import { Mirror } from './mirror.ts'
 import { incrementPair, readPair, takeSeat } from './seats.ts'
 import { SnapshotAudit } from './snapshot.ts'
@@ -58,6 +58,7 @@ export class DataLoad {
       this.#repeat(1, contest),
       this.#repeat(1, contest),
       this.#repeat(1, () => abandonLease(load)),
+      this.#repeat(4, () => keepLifetimes(load)),
       this.#repeat(4, count),
       this.#repeat(4, count),
       ...[1, 2].map((worker) => this.#repeat(2, () => takeSeat(load, worker))),

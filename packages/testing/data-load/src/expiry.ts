@@ -62,3 +62,37 @@ export async function abandonLease({
   check(!(await client.renew(lease)), 'a key that was seen as expired could be renewed')
   check(hasBound || !(await client.get(bound)), 'a key that was seen as expired has returned')
 }
+
+/** Updates a key with a TTL and a leased one at about the time of their expiry. Both must still expire, and not early. */
+export async function keepLifetimes({
+  client,
+  clock,
+  clockRateMax,
+  random,
+  sleep,
+  key,
+  check,
+}: Workload): Promise<void> {
+  const id = `${EXPIRING}-${random.below(2 ** 32)}`
+  const leaseKey = key(`${id}-lease`)
+  const timed = key(`${id}-timed`)
+  const bound = key(`${id}-bound`)
+  const keys = [timed, bound]
+  const sentMs = clock.monotonicMs()
+  const { revision } = await client.txn({ writes: [{ put: { key: leaseKey, value: '', ttlMs: TTL_MS } }] })
+  await client.batch([
+    { put: { key: timed, value: 'old', ttlMs: TTL_MS } },
+    { put: { key: bound, value: 'old', lease: { key: leaseKey, revision } } },
+  ])
+  await sleep(random.below(1.5 * TTL_MS))
+  // Without the checks, a put after the expiry would create a permanent key.
+  const { succeeded } = await client.txn({
+    checks: keys.map((one) => ({ key: one, value: 'old' })),
+    writes: keys.map((one) => ({ put: { key: one, value: 'new', keepTtl: true } })),
+  })
+  const { entries } = await client.txn({ gets: keys })
+  const mayHaveEnded = clock.monotonicMs() - sentMs >= TTL_MS / clockRateMax
+  check(mayHaveEnded || (succeeded && entries.every(Boolean)), 'a key that kept its lifetime expired early')
+  for (const entry of entries)
+    check(!entry || entry.ttlMs !== undefined || entry.lease !== undefined, 'a put with keepTtl made a key permanent')
+}
