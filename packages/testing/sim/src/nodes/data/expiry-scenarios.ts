@@ -91,8 +91,9 @@ export const expiryScenarios: Record<string, Scenario> = {
     )
   },
 
-  async 'many long keys expire on time, and not early'(cluster) {
+  async 'many long keys expire on time, and not early'(cluster, [n1, n2]) {
     const { client } = cluster
+    await lead(cluster, 'a', n1)
     // They take several pages of the index.
     for (let batch = 0; batch < 2; batch++) {
       const keys = Array.from({ length: 170 }, (_, index) => `${batch}/${index}`.padEnd(16_384))
@@ -101,7 +102,10 @@ export const expiryScenarios: Record<string, Scenario> = {
     await sleep(3_000)
     const late = 'late'.padEnd(16_384)
     await client.put(late, 'v', { ttlMs: 8_000 })
-    await sleep(7_500)
+    const writtenMs = performance.now()
+    // A new leader judges every key by its age.
+    await lead(cluster, 'a', n2)
+    await sleep(writtenMs + 7_500 - performance.now())
     expectEqual('before its end', await values(cluster, late), ['v'])
     await sleep(1_000)
     expectEqual('keys left', await client.count(), 0)
