@@ -13,6 +13,14 @@ const LENGTH_DELIMITED = 2
 const FIRST_TAG = 0x0a
 /** Field 2, length-delimited: the value of a put. */
 const VALUE_TAG = 0x12
+/** Field 2, length-delimited: a write of a transaction. */
+const WRITE_TAG = 0x12
+/** Field 3, a varint: the TTL of such a write. */
+const TTL_TAG = 0x18
+/** Field 15, a varint: the time that the leader has appended. */
+const TIME_TAG = 0x78
+/** A varint of up to this many bytes is exact as a number. */
+const NUMBER_BYTES_MAX = 7
 
 /**
  * Field 1 of a put, get, delete or compare-and-set.
@@ -53,6 +61,35 @@ function plainPutKeyEnd(body: Uint8Array): number {
   if (body[0] !== FIRST_TAG) return 0
   const keyEnd = fieldEnd(body, 0)
   return body[keyEnd] === VALUE_TAG && fieldEnd(body, keyEnd) === body.length ? keyEnd : 0
+}
+
+export interface TimedPut {
+  readonly key: Uint8Array
+  readonly value: Uint8Array
+  readonly ttlMs: number
+  readonly nowMs: number
+}
+
+/** Returns views of `body` if it is a logged transaction that is exactly one put with a TTL; otherwise null. */
+export function readTimedPut(body: Uint8Array): TimedPut | null {
+  if (body[0] !== WRITE_TAG) return null
+  const timeAt = fieldEnd(body, 0)
+  const keyAt = varintEnd(body, 1)
+  const valueAt = body[keyAt] === FIRST_TAG ? fieldEnd(body, keyAt) : body.length
+  const ttlAt = body[valueAt] === VALUE_TAG ? fieldEnd(body, valueAt) : body.length
+  const ttlMs = body[ttlAt] === TTL_TAG ? readNumber(body, ttlAt + 1, timeAt) : null
+  const nowMs = body[timeAt] === TIME_TAG ? readNumber(body, timeAt + 1, body.length) : null
+  if (ttlMs === null || nowMs === null) return null
+  const key = body.subarray(varintEnd(body, keyAt + 1), valueAt)
+  return { key, value: body.subarray(varintEnd(body, valueAt + 1), ttlAt), ttlMs, nowMs }
+}
+
+/** null unless the bytes from `from` to before `end` are one short varint. */
+function readNumber(bytes: Uint8Array, from: number, end: number): number | null {
+  if (varintEnd(bytes, from) !== end || end - from > NUMBER_BYTES_MAX) return null
+  let number = 0
+  for (let at = end - 1; at >= from; at--) number = number * 0x80 + ((bytes[at] as number) & 0x7f)
+  return number
 }
 
 /**

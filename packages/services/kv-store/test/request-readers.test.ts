@@ -2,8 +2,11 @@
 import { expect, test } from '@jest/globals'
 import * as fc from 'fast-check'
 import { v1 } from '@base-kv/protocol'
-import { firstKey } from '../src/kv-commands.ts'
-import { hasOnlyKey, putSizes, readPipelineFrame, readPut } from '../src/request-readers.ts'
+import { leaderTime } from '../src/commands/command.ts'
+import { firstKey, KvCommand } from '../src/kv-commands.ts'
+import { hasOnlyKey, putSizes, readPipelineFrame, readPut, readTimedPut } from '../src/request-readers.ts'
+import { toKey } from '../src/spans.ts'
+import { decodeTxn, NO_TXN } from '../src/txn/txn.ts'
 
 type Encoded = fc.Arbitrary<number[]>
 
@@ -64,3 +67,25 @@ test('the operations of a pipeline frame', () =>
       hex(v1.PipelineRequest.encode(v1.PipelineRequest.decode(encoded)).finish())
     expect(canonical(read)).toBe(canonical(body))
   }))
+
+test('a transaction that is one put with a TTL', () => {
+  const sequence = (...parts: Encoded[]): Encoded => fc.tuple(...parts).map((all) => all.flat())
+  const number = (id: number) =>
+    field(id, 0, fc.constantFrom([0], [0xe8, 7], [0x80, 0], [...Array(6).fill(0xff), 1], [...Array(8).fill(0xff), 1]))
+  const rarely = (...fields: Encoded[]) => fc.oneof({ arbitrary: fc.constant([]), weight: 12 }, message(...fields))
+  const [key, value, ttl, time] = [delimited(1, bytes), delimited(2, bytes), number(3), number(15)]
+  const inner = rarely(key, value, ttl, delimited(4, delimited(1, bytes)))
+  const write = delimited(2, sequence(inner, key, inner, value, inner, ttl, inner))
+  const outer = rarely(write, time, delimited(4, bytes))
+  let recognized = 0
+  forAll(sequence(outer, write, outer, time, outer), (body) => {
+    const timed = readTimedPut(body)
+    if (!timed) return
+    recognized++
+    const { nowMs, ...fields } = timed
+    const { txn } = decodeTxn(KvCommand.txn, body)
+    expect(txn).toEqual({ ...NO_TXN, writes: [{ ...fields, key: toKey(timed.key), lease: null }] })
+    expect(nowMs).toBe(leaderTime(body))
+  })
+  expect(recognized).toBeGreaterThan(100)
+})

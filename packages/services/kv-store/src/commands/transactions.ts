@@ -7,7 +7,9 @@ import { byRange, Caller } from '../caller.ts'
 import { endedLeases } from '../expiry/leases.ts'
 import { batches, checkKey, checkValue, EMPTY, KvCommand, type KvLimits, overLimit } from '../kv-commands.ts'
 import { preferringRecorded } from '../recorded-reply.ts'
-import { refuseLongRequest } from '../request-readers.ts'
+import { readTimedPut, refuseLongRequest, type TimedPut } from '../request-readers.ts'
+import { toKey } from '../spans.ts'
+import { startLifetime } from '../state/entry.ts'
 import { checkTxn, keepTtlUnavailable, refuseLevel } from '../txn/check-txn.ts'
 import { mayRunAsRead, runAsRead } from '../txn/read-only.ts'
 import { correctingTtls } from '../txn/reply-ttls.ts'
@@ -25,7 +27,16 @@ import {
   onlyDeletes,
   type RoutedTxn,
 } from '../txn/txn.ts'
-import { type Command, leaderTime, type RequestDeps, withTime, yieldedTurn } from './command.ts'
+import {
+  type Applying,
+  type Command,
+  leaderTime,
+  NO_KEYS,
+  refuseWrite,
+  type RequestDeps,
+  withTime,
+  yieldedTurn,
+} from './command.ts'
 
 const batchOf = (body: Uint8Array): RoutedTxn => decodeTxn(KvCommand.batch, body)
 const txnOf = (body: Uint8Array): RoutedTxn => decodeTxn(KvCommand.txn, body)
@@ -70,7 +81,11 @@ export const transactionCommands: readonly Command[] = [
       return checkTxn(txnOf(body), body.length, kvLimits)
     },
     reads: (body) => valuesRead(txnOf(body).txn),
-    readKeys: (body) => evaluatedKeys(txnOf(body).txn),
+    readKeys: (body) => (readTimedPut(body) ? NO_KEYS : evaluatedKeys(txnOf(body).txn)),
+    deletedKeys(body) {
+      const put = readTimedPut(body)
+      return put ? [toKey(put.key)] : deletedKeys(txnOf(body).txn)
+    },
     // Also fails a transaction that would skip the queue for a lock or a turn.
     complete(body, leader) {
       const { txn, yieldsAt, turn } = txnOf(body)
@@ -81,11 +96,23 @@ export const transactionCommands: readonly Command[] = [
       return withTime(parts.length > 1 ? Buffer.concat(parts) : body, leader.timeMs(hasLongTtl(txn)))
     },
     apply(body, range) {
-      const reply = applyTxn(range, txnOf(body), leaderTime(body))
+      const put = readTimedPut(body)
+      const reply = put ? applyTimedPut(range, put) : applyTxn(range, txnOf(body), leaderTime(body))
       return reply instanceof KvError ? reply : v1.TxnReply.encode(reply).finish()
     },
   },
 ]
+
+/** A shortcut for the way in which clients send a put with a TTL. It has exactly the effect of `applyTxn`. */
+function applyTimedPut(range: Applying, put: TimedPut): v1.TxnReply.$Properties | KvError {
+  const { state, pairs } = range
+  const key = toKey(put.key)
+  const refusal = refuseWrite(range, key)
+  if (refusal) return refusal
+  const revision = state.advance()
+  state.put(pairs, key, put.value, revision, startLifetime({ ttlMs: put.ttlMs, lease: null }, put.nowMs))
+  return { succeeded: true, revision }
+}
 
 const emptyBatch = (): KvError =>
   new KvError('BadRequest', 'the batch is empty', { hint: 'give at least one put or delete' })
@@ -143,7 +170,9 @@ function executeTxn(request: GatewayRequest, reply: GatewayReply, { gateway, tim
   const answer = preferringRecorded(gateway, request, keepsAnyTtl(txn) ? explainingOldLeader(reply) : reply)
   const execute = (): void => gateway.execute(request, correctingTtls(gateway, timers, request, answer))
   if (mayRunAsRead(gateway, request, routed)) return runAsRead(gateway, request, answer, execute)
-  const leases = bothBranches(txn).flatMap(({ lease }) => lease ?? [])
+  const leases = bothBranches(txn)
+    .map(({ lease }) => lease)
+    .filter((lease) => lease !== null)
   // Synchronous where possible, to keep the order of a pipeline's operations.
   if (leases.length === 0) return execute()
   const verify = async (): Promise<void> => {

@@ -181,10 +181,16 @@ export const valuesRead = (txn: Txn): number =>
 
 /** The keys whose stored values it needs: those that it checks, gets or adds to, and those whose TTL it keeps. */
 export const evaluatedKeys = (txn: Txn): string[] =>
-  readKeys(txn).concat(bothBranches(txn).flatMap((write) => (readsKey(write) ? write.key : [])))
+  readKeys(txn).concat(
+    bothBranches(txn)
+      .filter(readsKey)
+      .map(({ key }) => key),
+  )
 
 export const deletedKeys = (txn: Txn): string[] =>
-  bothBranches(txn).flatMap(({ key, value, ttlMs, lease }) => (!value || ttlMs || lease ? key : []))
+  bothBranches(txn)
+    .filter(({ value, ttlMs, lease }) => !value || ttlMs || lease)
+    .map(({ key }) => key)
 
 export const hasSpanOrIncrement = (txn: Txn): boolean =>
   txn.spans.length > 0 || bothBranches(txn).some(({ delta }) => delta !== undefined)
