@@ -8,19 +8,16 @@ import type { Machine } from './machine.ts'
 import { fillAndWarmUp, type MeasureDeps, measurePoint } from './measure.ts'
 import type { BenchOptions, Side } from './options.ts'
 import { type OurSystem, startOurs } from './our-cluster.ts'
-import { untilQuiet } from './quiet.ts'
+import { untilSettled } from './quiet.ts'
 import { rangesOf } from './range-layout.ts'
 import { count, rangesText, roughRatio, sideName, type Table } from './report.ts'
 import { type Measurement, type PointResult, summarizePoint } from './results.ts'
 import { type BenchDeps, withoutMissingEtcd } from './run-bench.ts'
 import { beginRun, CLONE } from './suite-run.ts'
 import { defaultsPoints, type Point, WARM_UP_SECONDS } from './suites.ts'
-import type { System } from './system.ts'
 
 const SMALL_MEGABYTES = Math.round((DEFAULT_KEYS * (KEY_BYTES + VALUE_BYTES)) / 1e6)
 const LARGE_MEGABYTES = 4_000
-/** Compaction can go on for minutes after a load, and would take CPU time from the other system. */
-const QUIET_ATTEMPTS_MAX = 40
 
 export interface DataSetResult {
   readonly megabytes: number
@@ -110,10 +107,6 @@ async function letBalance(
   if (kind === 'client') await clientLoad(children, { ...load, endpoints: ours.endpoints, warmUpSeconds: 0, reads })
   else await runLoad(ours, { ...load, kind })
   await untilSettled(ours)
-}
-
-async function untilSettled(system: System): Promise<void> {
-  for (let attempt = 0; attempt < QUIET_ATTEMPTS_MAX; attempt++) if (await untilQuiet(system, true)) return
 }
 
 const sizeText = (megabytes: number): string => (megabytes < 1_000 ? `${megabytes} MB` : `${megabytes / 1_000} GB`)

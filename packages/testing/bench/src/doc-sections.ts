@@ -145,7 +145,6 @@ const resultSections: Readonly<Record<string, Section>> = {
   growth: section('growth', growthTables),
   'growth-one-range': section('growth-one-range', growthTables),
   'fill-one': section('growth-fill-1', fillTables),
-  'fill-three': section('growth-fill-3', fillTables),
   disk: section<DiskResults>('disk', (results) => [diskRateTable(withoutBaseline(results))], diskMethod),
   'disk-details': section<DiskResults>('disk', (results) => diskDetailTables(withoutBaseline(results))),
   scale: section<ScaleResults>('scale', (results) => [scaleTable(results)], schedule),

@@ -28,12 +28,16 @@ export function warningForVersion(version: string): string | undefined {
   return `warning: etcd ${version} reads far more slowly than 3.5, so the ratios favour base-kv; ${ETCD_SOURCES}`
 }
 
-/** @param memoryLimitBytes the limit that each node runs under, to which its settings are fitted */
+/**
+ * @param memoryLimitBytes the limit that each node runs under, to which its settings are fitted
+ * @param flags additional options of each node
+ */
 export async function startEtcd(
   children: Children,
   count = 3,
   hosts = LOOPBACK,
   memoryLimitBytes?: number,
+  flags: readonly string[] = [],
 ): Promise<System> {
   const version =
     /etcd Version: (\S+)/.exec(execFileSync('etcd', ['--version'], { encoding: 'utf8' }))?.[1] ?? 'unknown'
@@ -66,6 +70,7 @@ export async function startEtcd(
           '--logger=zap',
           '--log-level=error',
           ...(memoryLimitBytes ? [`--snapshot-count=${LIMITED_SNAPSHOT_ENTRIES}`] : []),
+          ...flags,
         ],
         undefined,
         environment,

@@ -1,4 +1,4 @@
-/** The load of the fill curve: new random keys at full speed, and one small put at a time beside them. */
+/** The load of a fill: puts of random keys at full speed, and one small put at a time beside them. */
 import { createHash, randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError } from '@base-kv/base'
@@ -23,9 +23,17 @@ export const keyOf = (index: number): Buffer => createHash('md5').update(String(
 /** A random key that no pair has. */
 export const smallKey = (): Buffer => Buffer.from([uniform(256), 0])
 
-function valueOf(key: Buffer): Buffer {
-  const from = key.readUInt32BE() % (noise.length - VALUE_BYTES)
-  return noise.subarray(from, from + VALUE_BYTES)
+/** An incompressible value that follows from its key and from how often that key has been overwritten. */
+export function valueOf(key: Buffer, bytes = VALUE_BYTES, overwrites = 0): Buffer {
+  const from = (key.readUInt32BE() + overwrites) % (noise.length - bytes)
+  return noise.subarray(from, from + bytes)
+}
+
+export type Pair = readonly [key: Buffer, value: Buffer]
+
+export interface Writer extends Disposable {
+  /** @throws if the put fails */
+  put(key: Buffer, value: Buffer): Promise<unknown>
 }
 
 export interface FillStep {
@@ -37,8 +45,29 @@ export interface FillStep {
 }
 
 /** Stores the pairs `from` to `to` (exclusive). base-kv gets them from its client library, with the default timeout. */
-export async function fillPairs(system: System, from: number, to: number, valueFor = valueOf): Promise<FillStep> {
+export async function fillPairs(
+  system: System,
+  from: number,
+  to: number,
+  valueFor: (key: Buffer) => Buffer = valueOf,
+): Promise<FillStep> {
+  function* pairs(): Generator<Pair> {
+    for (let index = from; index < to; index++) {
+      const key = keyOf(index)
+      yield [key, valueFor(key)]
+    }
+  }
   using writer = openWriter(system)
+  return await putAll(system, writer, pairs(), IN_FLIGHT)
+}
+
+/** Stores each pair. A put that fails is counted and retried. */
+export async function putAll(
+  system: System,
+  writer: Writer,
+  pairs: Generator<Pair>,
+  inFlight: number,
+): Promise<FillStep> {
   let failedCalls = 0
   const timed = async (put: () => Promise<unknown>): Promise<number> => {
     const sentMs = performance.now()
@@ -54,24 +83,24 @@ export async function fillPairs(system: System, from: number, to: number, valueF
       }
     }
   }
-  let next = from
+  let isFilling = true
   let slowestPutMs = 0
   let slowestSmallPutMs = 0
   const putLarge = async (): Promise<void> => {
-    while (next < to) {
-      const key = keyOf(next++)
-      const ms = await timed(() => writer.put(key, valueFor(key)))
+    for (const [key, value] of pairs) {
+      const ms = await timed(() => writer.put(key, value))
       slowestPutMs = Math.max(slowestPutMs, ms)
     }
+    isFilling = false
   }
   const putSmall = async (): Promise<void> => {
-    for (; next < to; await sleep(SMALL_PUT_PAUSE_MS)) {
+    for (; isFilling; await sleep(SMALL_PUT_PAUSE_MS)) {
       const key = smallKey()
       slowestSmallPutMs = Math.max(slowestSmallPutMs, await timed(() => system.put(key, key)))
     }
   }
   const startMs = performance.now()
-  await Promise.all([putSmall(), ...Array.from({ length: IN_FLIGHT }, putLarge)])
+  await Promise.all([putSmall(), ...Array.from({ length: inFlight }, putLarge)])
   return { seconds: (performance.now() - startMs) / 1_000, slowestPutMs, slowestSmallPutMs, failedCalls }
 }
 
@@ -79,19 +108,24 @@ export async function fillPairs(system: System, from: number, to: number, valueF
  * Reads random ones of the first `pairs` pairs.
  * @throws KvError Corrupt if one is wrong
  */
-export async function checkPairs(system: System, pairs: number, reads: number): Promise<void> {
+export async function checkPairs(
+  system: System,
+  pairs: number,
+  reads: number,
+  valueFor: (key: Buffer) => Buffer = valueOf,
+): Promise<void> {
   let left = reads
   const read = async (): Promise<void> => {
     while (left-- > 0) {
       const key = keyOf(uniform(pairs))
-      if (!(await system.get(key))?.equals(valueOf(key)))
+      if (!(await system.get(key))?.equals(valueFor(key)))
         throw new KvError('Corrupt', `key ${key.toString('hex')} is wrong`)
     }
   }
   await Promise.all(Array.from({ length: READS_IN_FLIGHT }, read))
 }
 
-function openWriter({ side, endpoints }: System): Disposable & { put(key: Buffer, value: Buffer): Promise<unknown> } {
+function openWriter({ side, endpoints }: System): Writer {
   if (side === 'ours') {
     const client = openClient({ endpoints })
     return { put: (key, value) => client.put(key, value), [Symbol.dispose]: () => client.close() }

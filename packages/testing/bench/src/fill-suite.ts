@@ -1,4 +1,4 @@
-/** `--suite growth --fill GB`: fills one system after another at full speed, and restarts each when nearly empty and when full. */
+/** `--suite growth --fill GB`: fills one node of each system at full speed, and restarts each when nearly empty and when full. */
 import { KvError } from '@base-kv/base'
 import type { Children } from './children.ts'
 import { startEtcd } from './etcd-cluster.ts'
@@ -44,7 +44,6 @@ export interface FillResults {
   readonly startedAt: string
   readonly machine: Machine
   readonly versions: Readonly<Record<string, string>>
-  readonly nodes: number
   readonly rows: readonly FillRow[]
 }
 
@@ -55,19 +54,18 @@ interface Subject {
 }
 
 export async function runFillBench(options: BenchOptions, { say, signal }: BenchDeps): Promise<FillResults> {
-  const { sides, baseline, fill: { gigabytes, nodes } = { gigabytes: 1, nodes: 1 } } = options
+  const { sides, baseline, fillGigabytes: gigabytes = 1 } = options
   const ours = (name: string, clone: string, limit: number): Subject => ({
     name,
     gigabytes: Math.min(gigabytes, limit),
-    start: (children) => startOurs(children, clone, { count: nodes, balances: true }),
+    start: (children) => startOurs(children, clone, { count: 1, balances: true }),
   })
   const subjects = sides.includes('ours') ? [ours('base-kv', CLONE, Infinity)] : []
   if (baseline !== undefined) {
     checkCheckout(baseline)
     subjects.push(ours(`base-kv ${versionOf(baseline)}`, baseline, COMPARED_GB_MAX))
   }
-  if (sides.includes('etcd'))
-    subjects.push({ name: 'etcd', gigabytes, start: (children) => startEtcd(children, nodes) })
+  if (sides.includes('etcd')) subjects.push({ name: 'etcd', gigabytes, start: (children) => startEtcd(children, 1) })
   const rows: FillRow[] = []
   const versions: Record<string, string> = {}
   let first: Pick<FillResults, 'startedAt' | 'machine'> | undefined
@@ -88,7 +86,7 @@ export async function runFillBench(options: BenchOptions, { say, signal }: Bench
     }
   }
   if (!first) throw new KvError('BadRequest', 'there is no system to fill')
-  return { ...first, versions, nodes, rows }
+  return { ...first, versions, rows }
 }
 
 async function* fillCurve(
@@ -123,20 +121,27 @@ async function* fillCurve(
     const seconds: number[] = []
     while (seconds.length < rounds && seconds.reduce((sum, one) => sum + one, 0) < RESTARTS_SECONDS_MAX) {
       if (seconds.length > 0) await fillPairs(system, 0, Math.min(REWRITTEN_PAIRS, pairsOf(storedGb)))
-      await killAll(system)
-      const startMs = performance.now()
-      const restarted = (system = system.startAgain())
-      await until('a restart', RESTART_WITHIN_MS, async () => {
-        for (let byte = 0; byte < 256; byte += 4) await restarted.put(Buffer.from([byte, 0]), Buffer.from('up'))
-        return true
-      })
-      seconds.push((performance.now() - startMs) / 1_000)
+      const restart = await killAndRestart(system)
+      system = restart.system
+      seconds.push(restart.seconds)
     }
     if (isLast) await checkPairs(system, pairsOf(storedGb), CHECKED_PAIRS)
     yield { ...row, restartSeconds: percentile(seconds, 0.5) }
     if (isLast) break
   }
   await system.close()
+}
+
+/** Kills all nodes, and measures the time from their start until puts succeed across the key space. */
+export async function killAndRestart(killed: System): Promise<{ readonly system: System; readonly seconds: number }> {
+  await killAll(killed)
+  const startMs = performance.now()
+  const system = killed.startAgain()
+  await until('a restart', RESTART_WITHIN_MS, async () => {
+    for (let byte = 0; byte < 256; byte += 4) await system.put(Buffer.from([byte, 0]), Buffer.from('up'))
+    return true
+  })
+  return { system, seconds: (performance.now() - startMs) / 1_000 }
 }
 
 const seconds = (ms: number): string => `${(ms / 1_000).toFixed(2)} s`

@@ -2,6 +2,8 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { codeWord, toKvError } from '@base-kv/base'
+import { bulkReport } from './bulk/bulk-report.ts'
+import { runBulkBench } from './bulk/bulk-suite.ts'
 import { elasticReport } from './capped/elastic-report.ts'
 import { runElasticBench } from './capped/elastic-suite.ts'
 import { scaleReport } from './capped/scale-report.ts'
@@ -83,13 +85,17 @@ async function measure(
     case 'ranges':
       return pair(keepOthers(await runRangesBench(options, deps), options), rangesReport)
     case 'growth':
-      if (options.fill)
+      if (options.fillGigabytes)
         return pair(await runFillBench(options, deps), (results) => columns(fillTable(results)).join('\n'))
       return pair(await runGrowthBench(options, deps), (results) =>
         growthTables(results)
           .map((table) => columns(table).join('\n'))
           .join('\n\n'),
       )
+    case 'bulk': {
+      const results = await runBulkBench(options, deps)
+      return [results, bulkReport(results), !results.fills.some(({ role, error }) => role === 'ours' && error)]
+    }
     case 'disk': {
       const results = await runDiskBench(options, deps)
       // The exit of etcd or of a baseline is a result, and that of this checkout a failure.

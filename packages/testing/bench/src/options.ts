@@ -5,6 +5,9 @@ import { KvError, overriddenOptions } from '@base-kv/base'
 import { SOAK_SECONDS } from './soak/verdict.ts'
 import {
   BALANCING_SECONDS,
+  BULK_MEGABYTES,
+  type BulkPart,
+  bulkParts,
   defaultSuites,
   defaultWorkloads,
   diskTarget,
@@ -39,14 +42,16 @@ export interface BenchOptions {
   readonly capCores: number
   /** The cap covers all threads of a node, instead of only the JavaScript thread. */
   readonly capsProcess?: true
-  /** Of the suites `defaults`, `elastic`, `disk`, `expiry` and `soak`: the size of the data. */
+  /** Of the suites `defaults`, `bulk`, `elastic`, `disk`, `expiry` and `soak`: the size of the data. */
   readonly megabytes?: number
   /** Of the suite `elastic`: how many nodes the cluster grows to; default 6. */
   readonly grownNodes?: number
   /** Of the suite `growth`: turns splits off. */
   readonly oneRange?: true
-  /** Of the suite `growth`: measures the fill curve instead. */
-  readonly fill?: { readonly gigabytes: number; readonly nodes: number }
+  /** Of the suite `growth`: measures the fill curve up to this size instead. */
+  readonly fillGigabytes?: number
+  /** Of the suite `bulk`: the parts to measure. */
+  readonly bulkParts?: readonly BulkPart[]
   /** Of the suite `disk`: the nodes of each system, and the memory limit of each node. The soak reads only the limit. */
   readonly disk?: { readonly nodes: number; readonly limitMib: number }
   /** Idle ranges of the suite `ranges`. */
@@ -107,23 +112,25 @@ on this machine, with fsync on. Prints the results and writes them to bench/late
                    or in --suite sharding (default ${SHARDING_RANGE_COUNTS})
   --workload NAME  of --suite sharding: ${workloadNames.join(', ')}; several with commas
                    (default: ${defaultWorkloads.join(', ')})
-  --baseline DIR   --suite sharding, entry, failover, disk and mqtt also measure this built checkout, alternately, and print
-                   the ratios; --suite fleet prints a second table; --suite elastic and expiry measure it instead;
+  --baseline DIR   --suite sharding, entry, failover, bulk, disk and mqtt also measure this built checkout, alternately, and
+                   print the ratios; --suite fleet prints a second table; --suite elastic and expiry measure it instead;
                    --fill fills it too, up to 8 GB
   --cpu-cap N      percent of a core for each node's JavaScript thread in --suite scale and --suite elastic (default ${CPU_CAP_PERCENT.default})
   --cap-process    these suites cap all threads of a node together (writes bench/SUITE-process.json)
   --one-range      --suite growth keeps the data in one range (writes bench/growth-one-range.json)
-  --fill GB        --suite growth stores this much at full speed, and etcd until it has 8 GB on disk
-                   (writes bench/growth-fill-NODES.json)
+  --fill GB        --suite growth stores this much on one node at full speed, and in etcd until it has 8 GB on disk
+                   (writes bench/growth-fill-1.json)
   --megabytes N    of data in --suite elastic (default 400; at least 13), in --suite expiry or the larger data set of
-                   --suite defaults (default 4000; at least 100), or under --memory-limit (default ${diskTarget.dataFactor} times the limit)
+                   --suite defaults (default 4000; at least 100), in --suite bulk (default ${BULK_MEGABYTES}),
+                   or under --memory-limit (default ${diskTarget.dataFactor} times the limit)
   --memory-limit N MiB for each node of --suite disk, including its page cache (default ${MEMORY_LIMIT_MIB.default}; at least ${MEMORY_LIMIT_MIB.min});
                    adds large data, a slow subscriber and replaced nodes to --suite soak (writes bench/soak-large.json)
-  --nodes N        of --fill and --suite disk (default 1; 1 to 3; with more, --suite disk writes bench/disk-N.json),
+  --nodes N        of --suite disk (default 1; 1 to 3; with more, it writes bench/disk-N.json),
                    or that --suite elastic grows to (default 6; others write bench/elastic-N.json)
   --ranges N       idle ranges of --suite ranges (default 1000)
   --entries N      routes, retained messages and queues of --suite services (default 1000000)
-  --part NAME      of --suite ranges only this: ${rangesParts.join(', ')}; the others' results stay in the file
+  --part NAME      of --suite ranges only this: ${rangesParts.join(', ')}; the others' results stay in the file;
+                   of --suite bulk: ${bulkParts.join(', ')}; may be given several times
   --case NAME      of --suite mqtt only this: ${mqttCases.join(', ')}; may be given several times;
                    the others' results stay in the file
   --sessions N     that reconnect in --suite mqtt (default 5000); the fan-out has two fifths as many subscribers;
@@ -143,6 +150,7 @@ Examples
   npm run bench -- --suite entry --baseline ../old   (CPU time and allocations per log entry, by layer)
   npm run bench -- --suite scale                     (fixed layouts; skipped unless cgroups are writable)
   npm run bench -- --suite elastic                   (three nodes grow to six under load; the same)
+  npm run bench -- --suite bulk                      (large values on three nodes; needs 40 GB of disk space)
   npm run bench -- --suite disk                      (more data than memory; the same)
   npm run bench -- --suite soak                      (two hours of light load and kills; fails on a leak, a stall or a loss)
   npm run bench -- --only ours --suite memory --seconds 300
@@ -162,14 +170,15 @@ Exit codes: 0 measured (targets reached or missed) or skipped, 1 something faile
 /** Flags that only some suites read. Ignoring them elsewhere would measure something other than what was requested. */
 const SUITE_FLAGS = [
   ['workload', 'sharding'],
-  ['baseline', 'sharding', 'entry', 'elastic', 'growth', 'failover', 'mqtt', 'disk', 'fleet', 'expiry'],
+  ['baseline', 'sharding', 'entry', 'elastic', 'growth', 'failover', 'mqtt', 'disk', 'fleet', 'expiry', 'bulk'],
+  ['part', 'ranges', 'bulk'],
   ['case', 'mqtt'],
   ['sessions', 'mqtt', 'fleet'],
   ['queues', 'fleet'],
   ['fill', 'growth'],
-  ['megabytes', 'defaults', 'elastic', 'disk', 'soak', 'expiry'],
+  ['megabytes', 'defaults', 'elastic', 'disk', 'soak', 'expiry', 'bulk'],
   ['memory-limit', 'disk', 'soak'],
-  ['nodes', 'growth', 'elastic', 'disk'],
+  ['nodes', 'elastic', 'disk'],
   ['cap-process', 'scale', 'elastic'],
   ['cpu-cap', 'scale', 'elastic'],
   ['one-range', 'growth'],
@@ -199,14 +208,11 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
     throw usage(`--${flag} applies only to --suite ${readers.join(' or ')}`)
   }
   const oneRange = values['one-range']
-  const fill = values.fill !== undefined && {
-    gigabytes: wholeNumber('--fill', values.fill, 10_000),
-    nodes: wholeNumber('--nodes', values.nodes ?? '1', 3),
-  }
+  const fill = values.fill !== undefined && wholeNumber('--fill', values.fill, 10_000)
   if (fill && oneRange) throw usage('--fill and --one-range exclude each other')
-  if (alone === 'growth' && !fill && (values.nodes ?? values.baseline) !== undefined)
-    throw usage('in --suite growth, --nodes and --baseline need --fill')
-  const growthFile = fill ? `growth-fill-${fill.nodes}` : oneRange && 'growth-one-range'
+  if (alone === 'growth' && !fill && values.baseline !== undefined)
+    throw usage('in --suite growth, --baseline needs --fill')
+  const growthFile = fill ? 'growth-fill-1' : oneRange && 'growth-one-range'
   const grownNodes = alone === 'elastic' && values.nodes !== undefined && wholeNumber('--nodes', values.nodes, 24, 4)
   const isLargeSoak = alone === 'soak' && values['memory-limit'] !== undefined
   if (alone === 'soak' && !isLargeSoak && values.megabytes !== undefined)
@@ -228,7 +234,8 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
     .join('-')
   return {
     ...(oneRange && { oneRange }),
-    ...(fill && { fill }),
+    ...(fill && { fillGigabytes: fill }),
+    ...(alone === 'bulk' && { bulkParts: partsOf(bulkParts, values.part) }),
     ...(disk && { disk }),
     ...(values.queues !== undefined && { queues: wholeNumber('--queues', values.queues, 50_000) }),
     ...(values.megabytes !== undefined && {
@@ -250,7 +257,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
       100,
     workloads: workloadsOf(values.workload ?? []),
     sides:
-      alone && !['defaults', 'growth', 'disk', 'failover', 'distance', 'data', 'mqtt'].includes(alone)
+      alone && !['defaults', 'growth', 'bulk', 'disk', 'failover', 'distance', 'data', 'mqtt'].includes(alone)
         ? ['ours']
         : sidesOf(values.only),
     suites,
@@ -269,7 +276,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
     output: values.output ?? `bench/${file}.json`,
     ranges: wholeNumber('--ranges', values.ranges ?? '1000', 20_000),
     entries: wholeNumber('--entries', values.entries ?? '1000000', 100_000_000),
-    parts: partsOf(values.part ?? []),
+    parts: partsOf(rangesParts, alone === 'ranges' ? values.part : undefined),
   }
 }
 
@@ -285,6 +292,7 @@ const runsAlone = (suite: SuiteName): boolean =>
     'distance',
     'transactions',
     'growth',
+    'bulk',
     'disk',
     'sharding',
     'entry',
@@ -359,10 +367,10 @@ function suitesOf(names: readonly string[]): readonly SuiteName[] {
   return names.length === 0 ? defaultSuites : [...new Set(names.filter(isSuite))]
 }
 
-function partsOf(names: readonly string[]): readonly RangesPart[] {
-  const isPart = (name: string): name is RangesPart => (rangesParts as readonly string[]).includes(name)
-  for (const name of names) if (!isPart(name)) throw usage(`--part is "${name}"; allowed: ${rangesParts.join(', ')}`)
-  return names.length === 0 ? rangesParts : names.filter(isPart)
+function partsOf<Part extends string>(all: readonly Part[], names: readonly string[] = all): readonly Part[] {
+  const unknown = names.find((name) => !all.some((part) => part === name))
+  if (unknown !== undefined) throw usage(`--part is "${unknown}"; allowed: ${all.join(', ')}`)
+  return all.filter((part) => names.includes(part))
 }
 
 function rangeCountsOf(list: string): readonly number[] {

@@ -10,6 +10,7 @@ const QUIET_SHARE = 0.07
 const QUIET_WITHIN_MS = 15_000
 /** A node flushes its last writes up to a second after the load, and that flush can start a compaction. */
 const LAST_FLUSH_MS = 1_000
+const SETTLE_ATTEMPTS_MAX = 40
 
 /** @returns false if the nodes are still busy at the deadline */
 export async function untilQuiet({ nodes }: Pick<System, 'nodes'>, hasWritten: boolean): Promise<boolean> {
@@ -21,4 +22,9 @@ export async function untilQuiet({ nodes }: Pick<System, 'nodes'>, hasWritten: b
     if (usedMs() - beforeMs < QUIET_SHARE * WINDOW_MS * nodes.length) return true
   }
   return false
+}
+
+/** Waits longer than `untilQuiet`, because compaction can go on for minutes after a large load. */
+export async function untilSettled(system: Pick<System, 'nodes'>): Promise<void> {
+  for (let attempt = 0; attempt < SETTLE_ATTEMPTS_MAX; attempt++) if (await untilQuiet(system, true)) return
 }

@@ -70,6 +70,11 @@ export const defaultsPoints: readonly Point[] = [
 /** How long the balancers see each of them before it is measured. */
 export const BALANCING_SECONDS = 120
 
+/** The parts of the suite `bulk`. The first three are fills, and the others continue on the data of the first. */
+export const bulkParts = ['20k', '200k', '1m', 'restart', 'rebuild', 'overwrite', 'small'] as const
+export type BulkPart = (typeof bulkParts)[number]
+export const BULK_MEGABYTES = 4_096
+
 /** The devices of the suite `fleet`. */
 export const FLEET_DEVICES = 2_000
 /** Those of them whose queues get messages. Each takes 1 MiB on every node. */
@@ -142,6 +147,7 @@ export const suiteNames = [
   'client',
   'defaults',
   'growth',
+  'bulk',
   'disk',
   'failover',
   'distance',
