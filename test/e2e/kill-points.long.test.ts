@@ -23,6 +23,8 @@ interface Trigger {
   readonly prepare?: (run: Run) => Promise<void>
   /** Drives n3 to the point, and may fail. By default the background load does. */
   readonly drive?: (run: Run) => Promise<unknown>
+  /** Checks the next process of n3, once it has caught up. */
+  readonly verify?: (run: Run) => Promise<void>
 }
 
 /** One process of n3. Every wait ends when it dies, because leftover work may also reach the point. */
@@ -137,6 +139,30 @@ const fillsLog: Trigger = {
     await Promise.all([write('big/0'), write('big/1')])
   },
 }
+const keptKeys: string[] = []
+const keptValue = (key: string): Buffer => Buffer.alloc(128 * 1024, key)
+/** Fills value files with garbage, and with a few values that stay and so must be moved. */
+const fillsValueFiles: Trigger = {
+  drive: async (run) => {
+    const { kv } = run.cluster
+    const garbage = Buffer.alloc(1024 * 1024, 'x')
+    while (!run.died) {
+      const key = `big/kept/${++cuts}`
+      await kv.put(key, keptValue(key)).then(
+        () => keptKeys.push(key),
+        () => {},
+      )
+      for (let i = 0; i < 8 && !run.died; i++) await kv.put('big/0', garbage).catch(() => {})
+    }
+  },
+  verify: async (run) => {
+    await run.lead((await run.first()).id, VICTIM)
+    const wrong: string[] = []
+    for (const key of keptKeys)
+      if (!keptValue(key).equals((await run.cluster.kv.get(key)) ?? Buffer.of())) wrong.push(key)
+    expect(wrong).toEqual([])
+  },
+}
 /** Reached repeatedly by the background writers. */
 const underLoad: Trigger = { count: 20 }
 
@@ -145,6 +171,9 @@ const triggers: Readonly<Record<Exclude<KillPoint, `journal.${string}`>, Trigger
   'log.cut': fillsLog,
   // It is due again at once.
   'log.shortened': {},
+  'values.synced': { ...fillsValueFiles, count: 20 },
+  'values.moved': fillsValueFiles,
+  'values.retired': fillsValueFiles,
   'replica.destroy': leaves,
   'merge.prepared': mergesOwn,
   'split.apply': splitsOwnRange,
@@ -190,6 +219,7 @@ test('a node that dies at any of the kill points comes back, and the cluster is 
     return found.sort()
   }
 
+  let verify: Trigger['verify']
   /** @returns once n3 has died */
   const dieAt = async (point: KillPoint): Promise<void> => {
     const { count = 1, prepare, drive } = triggers[point]
@@ -197,6 +227,8 @@ test('a node that dies at any of the kill points comes back, and the cluster is 
     if (drive) {
       await run.replicated()
       await run.hold(cluster.names)
+      await verify?.(run)
+      verify = triggers[point].verify
       await prepare?.(run)
       expect(await readable()).toEqual(acknowledged.toSorted())
       await client.put(`point/${point}`, point)
