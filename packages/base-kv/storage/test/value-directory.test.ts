@@ -1,5 +1,5 @@
 /** Value files on a real disk: how their corruption is found, and what remains of them. */
-import { readdir, readFile, rm, truncate, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, readFile, rm, truncate, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import { salvageData } from '../src/index.ts'
@@ -93,4 +93,17 @@ test('a salvage returns the intact values, and names the keys of the others', as
   expect(digests(found.flatMap((one) => (one.kind === 'pair' ? [[one.key, one.value] as const] : [])))).toEqual(
     digests(putsOf(keysOf(40).filter((key) => !lost.includes(key)))),
   )
+})
+
+test('a file that cannot be removed is reported as a storage failure', async () => {
+  await using folder = await temporaryFolder()
+  await using storage = await withRange(open(folder.path, { ...OPTIONS, reclaimCheckMs: 3_600_000 }))
+  await write(storage, putsOf(keysOf(8)))
+  await write(storage, deletesOf(keysOf(8)))
+  await rm(firstFile(folder.path))
+  await mkdir(firstFile(folder.path))
+  await expect(storage.compact()).rejects.toMatchObject({
+    code: 'StorageFailed',
+    message: expect.stringMatching(/cannot remove .*000001\.val/),
+  })
 })

@@ -64,10 +64,14 @@ export class ValueDirectory implements ValueDisk {
   }
 
   async remove(file: number): Promise<void> {
-    // The space is freed by the last close, which can take long and so must not be the one on the event loop.
-    this.#closeDescriptor(file)
-    await this.seal(file)
-    await rm(this.#path(file), { force: true })
+    try {
+      // The space is freed by the last close, which can take long and so must not be the one on the event loop.
+      this.#closeDescriptor(file)
+      await this.seal(file)
+      await rm(this.#path(file), { force: true })
+    } catch (thrown) {
+      throw this.#failure('remove', file, thrown)
+    }
   }
 
   async close(): Promise<void> {
@@ -106,7 +110,7 @@ export class ValueDirectory implements ValueDisk {
     throw this.#failure('read', file, thrown)
   }
 
-  #failure(verb: 'read' | 'write', file: number, cause: unknown): KvError {
+  #failure(verb: 'read' | 'write' | 'remove', file: number, cause: unknown): KvError {
     return new KvError('StorageFailed', `cannot ${verb} ${this.#path(file)}: ${String(cause)}`, { cause })
   }
 }
