@@ -10,7 +10,7 @@ bootstrap:
 # Relative to this file.
 dataDir: data/n1
 rpc:
-  # A non-loopback address requires tls.{ca,cert,key}.
+  # A non-loopback address requires tls.{ca,cert,key} and cluster.secret.
   bind: 127.0.0.1:7701
 admin:
   bind: 127.0.0.1:8091
