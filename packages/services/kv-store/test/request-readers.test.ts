@@ -68,7 +68,7 @@ test('the operations of a pipeline frame', () =>
     expect(canonical(read)).toBe(canonical(body))
   }))
 
-test('a transaction that is one put with a TTL', () => {
+test('a transaction that is one put with a TTL', async () => {
   const sequence = (...parts: Encoded[]): Encoded => fc.tuple(...parts).map((all) => all.flat())
   const number = (id: number) =>
     field(id, 0, fc.constantFrom([0], [0xe8, 7], [0x80, 0], [...Array(6).fill(0xff), 1], [...Array(8).fill(0xff), 1]))
@@ -78,7 +78,7 @@ test('a transaction that is one put with a TTL', () => {
   const write = delimited(2, sequence(inner, key, inner, value, inner, ttl, inner))
   const outer = rarely(write, time, delimited(4, bytes))
   let recognized = 0
-  forAll(sequence(outer, write, outer, time, outer), (body) => {
+  await forAll(sequence(outer, write, outer, time, outer), (body) => {
     const timed = readTimedPut(body)
     if (!timed) return
     recognized++
