@@ -18,6 +18,7 @@ test(`kill -9 in the middle of a load, ${KILLS} times: nothing acknowledged is l
     // Each life ends a different number of acknowledged entries after its start, the first ones inside the start itself.
     const target = acknowledged.entry + 1 + ((kill * 37) % 60)
     await load.line((line) => (kill % 10 === 0 ? line === 'ready' : Number(/^entry (\d+)/.exec(line)?.[1]) >= target))
+    if (kill % 3 === 2) await load.line((line) => line === 'moving')
     load.child.kill('SIGKILL')
     await load.ended
     await checkLoad(directory, acknowledged)

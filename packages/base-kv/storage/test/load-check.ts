@@ -8,8 +8,15 @@ import { bytes, childEnv, open, R1, text } from './fixtures.ts'
 
 const KEYS = 500
 
-export const keyOf = (index: number): Uint8Array => bytes(`key${index % KEYS}`)
-export const valueOf = (index: number): Uint8Array => bytes(`value ${index} ${'.'.repeat(index % 300)}`)
+export const VALUE_FILE_SIZES = { valueBytesMin: 1024, logBatchBytesMin: 1024, fileBytes: 16 * 1024 }
+
+/** Large values of a few hot keys fill the value files with garbage, and those of other keys must then be moved. */
+const isHot = (index: number): boolean => index % 3 === 0
+const isLarge = (index: number): boolean => isHot(index) || index % 10 === 0
+
+export const keyOf = (index: number): string => (isHot(index) ? `hot${index % 15}` : `key${index % KEYS}`)
+const valueOf = (index: number): Uint8Array =>
+  bytes(`value ${index} ${'.'.repeat((index % 300) + (isLarge(index) ? VALUE_FILE_SIZES.valueBytesMin : 0))}`)
 
 export function entryOf(index: number, term: Term): Entry {
   return { index: logIndex(index), term, type: EntryType.command, data: valueOf(index) }
@@ -97,8 +104,10 @@ export async function checkLoad(directory: string, acknowledged: Acknowledged): 
 
     const applied = storage.data.range(R1).record.applied.index
     assert(applied >= acknowledged.flushed, `applied up to ${applied}, flushed up to ${acknowledged.flushed}`)
-    for (let index = Math.max(2, applied - KEYS + 1); index <= applied; index++) {
-      const value = text(storage.data.range(R1).get('user', keyOf(index)))
+    const latest = new Map<string, number>()
+    for (let index = 2; index <= applied; index++) latest.set(keyOf(index), index)
+    for (const [key, index] of latest) {
+      const value = text(storage.data.range(R1).get('user', bytes(key)))
       assert.equal(value, text(valueOf(index)), `applied ${applied}: the key of ${index}`)
     }
   } finally {

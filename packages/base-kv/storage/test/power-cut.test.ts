@@ -81,6 +81,7 @@ withExt4('power cut', () => {
         load.go()
         const target = acknowledged.entry + 100 + cut * 71
         await load.line((line) => Number(/^entry (\d+)/.exec(line)?.[1]) >= target)
+        if (cut > 0) await load.line((line) => line === 'moving')
         // A sync in flight during the ioctl may falsely succeed, which no client could observe in a real power cut.
         // Only earlier acknowledgements count.
         const before = { ...acknowledged, votes: new Map(acknowledged.votes) }
