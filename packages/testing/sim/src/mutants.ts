@@ -14,6 +14,7 @@ import { snapshotMutants } from './mutants/snapshots.ts'
 import { splitMergeMutants } from './mutants/split-merge.ts'
 import { stateMutants } from './mutants/state.ts'
 import { upgradeMutants } from './mutants/upgrade.ts'
+import { valueFileMutants } from './mutants/value-files.ts'
 import { waitMutants } from './mutants/waits.ts'
 import { watchMutants } from './mutants/watch.ts'
 
@@ -30,6 +31,7 @@ export const mutants: readonly Mutant[] = [
   ...splitMergeMutants,
   ...stateMutants,
   ...upgradeMutants,
+  ...valueFileMutants,
   ...nodesMutants,
   ...brokersMutants,
   ...dataMutants,

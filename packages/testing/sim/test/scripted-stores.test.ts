@@ -128,3 +128,19 @@ test('a misspelt option or a call at the wrong time fails with a clear message',
   expect(() => node.disk.wipe()).toThrow('stop or crash the node')
   await expect(node.start()).rejects.toThrow('a is running already')
 })
+
+test('an image includes the value files, and a wipe removes them', async () => {
+  const valueFileSizes = { valueBytesMin: 100, logBatchBytesMin: 100, fileBytes: 100 }
+  const c = await startStores(1, { mayDiverge: true, valueFiles: { valueFileSizes } })
+  const node = await c.leader()
+  const old = 'old'.repeat(100)
+  await put(c, 'a', old)
+  await node.stop()
+  const image = node.disk.save()
+  node.disk.wipe()
+  expect(node.disk.save().first.values.size).toBe(0)
+  expect(image.first.values.size).toBeGreaterThan(0)
+  node.disk.restore(image)
+  await node.start()
+  expect(await get(c, 'a')).toBe(old)
+})

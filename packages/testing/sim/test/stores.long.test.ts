@@ -1,6 +1,8 @@
 import { expect, test } from '@jest/globals'
 import { ownProcess as sim } from '../src/own-process.ts'
-import { delegatedCopySituations } from '../src/stores/coverage.ts'
+import { Prng } from '../src/prng.ts'
+import { delegatedCopySituations, valueFileSituations } from '../src/stores/coverage.ts'
+import { drawPlan } from '../src/stores/plan.ts'
 
 test('a seed always gives the same trace of stores', async () => {
   const [first, second, other] = await Promise.all(
@@ -20,11 +22,15 @@ test('store seeds 1 to 20 violate no invariant', async () => {
   console.info(out)
 }, 300_000)
 
-test('snapshots from followers and learners violate no invariant, whatever happens meanwhile', async () => {
+/**
+ * Runs the seeds until each situation has occurred, and fails on a violation.
+ * @returns the situations that are still missing
+ */
+async function search(situations: readonly string[], seeds: readonly number[]): Promise<string[]> {
   const met = new Set<string>()
-  const missing = () => delegatedCopySituations.filter((name) => !met.has(name))
-  // Every eighth seed from 130 on has slow snapshots. A merge falls into few of them.
-  for (let seed = 130; seed < 1_700 && missing().length > 0; seed += 8) {
+  const missing = () => situations.filter((name) => !met.has(name))
+  for (const seed of seeds) {
+    if (missing().length === 0) break
     const { out } = await sim('--stores', '--seeds', '1', '--from', String(seed), '--json')
     const sums = JSON.parse(out) as {
       readonly coverage: Record<string, number>
@@ -33,7 +39,20 @@ test('snapshots from followers and learners violate no invariant, whatever happe
     expect(sums.violations).toEqual([])
     for (const [name, count] of Object.entries(sums.coverage)) if (count > 0) met.add(name)
   }
-  expect(missing()).toEqual([])
+  return missing()
+}
+
+const SEEDS = Array.from({ length: 1_700 }, (_, seed) => seed)
+
+test('snapshots from followers and learners violate no invariant, whatever happens meanwhile', async () => {
+  // Every eighth seed from 130 on has slow snapshots. A merge falls into few of them.
+  const seeds = SEEDS.filter((seed) => seed >= 130 && seed % 8 === 2)
+  expect(await search(delegatedCopySituations, seeds)).toEqual([])
+}, 900_000)
+
+test('value files violate no invariant while they are shared, rewritten and read by views', async () => {
+  const seeds = SEEDS.filter((seed) => drawPlan(seed, new Prng(seed)).valueFiles)
+  expect(await search(valueFileSituations, seeds)).toEqual([])
 }, 900_000)
 
 test('the replica check reports no false divergence under any fault', async () => {

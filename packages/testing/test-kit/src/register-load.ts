@@ -35,6 +35,8 @@ export interface RegisterLoadOptions {
   readonly name?: string
   /** The first letters of keys. Splits between them divide the load. */
   readonly letters: string
+  /** Shorter values are padded to this length. Default: 0. */
+  readonly valueBytesMin?: number
   readonly clock: Clock
   readonly random: Random
   /** After each operation of each client. */
@@ -50,7 +52,7 @@ const ERRORS_MAX = 100
 /** @param clients one per worker; a client may appear several times */
 export function startRegisterLoad(
   clients: readonly RegisterClient[],
-  { name: loadName = '', letters, clock, random, pause, onFailure }: RegisterLoadOptions,
+  { name: loadName = '', letters, valueBytesMin = 0, clock, random, pause, onFailure }: RegisterLoadOptions,
 ): RegisterLoad {
   const operations: RegisterOperation[] = []
   const flaws: string[] = []
@@ -75,7 +77,7 @@ export function startRegisterLoad(
       const operation = draw(
         random,
         { key, client: name, beginMs: clock.monotonicMs() },
-        `${name}.${sequence}`,
+        `${name}.${sequence}`.padEnd(valueBytesMin),
         believed,
       )
       try {

@@ -34,7 +34,7 @@ export class ValueSeparation {
   readonly files: ValueFiles
   readonly reclaimer: ValueReclaimer
   readonly verifier: ValueVerifier
-  readonly #databases: readonly SeparatedDatabase[]
+  readonly databases: ValueReclaimerDeps['databases']
 
   /** @throws KvError Corrupt, StorageFailed */
   static async open(options: Options, deps: ValueSeparationDeps): Promise<ValueSeparation> {
@@ -49,11 +49,11 @@ export class ValueSeparation {
     const log = new SeparatedDatabase({ name: 'log', fileBytes }, { ...deps, files, engine: engines.log })
     const data = new SeparatedDatabase({ name: 'data', fileBytes }, { ...deps, files, engine: engines.data })
     this.files = files
-    this.#databases = [log, data]
+    this.databases = { log, data }
     this.verifier = new ValueVerifier(data, files)
     this.reclaimer = new ValueReclaimer(
       { checkMs: reclaimCheckMs, diskFreeBytesMin },
-      { ...deps, files, databases: { log, data } },
+      { ...deps, files, databases: this.databases },
     )
     this.engines = {
       log: separatedLog(engines.log, log, files),
@@ -65,6 +65,6 @@ export class ValueSeparation {
 
   /** Call it with the feature level that the store has recorded durably. */
   setLevel(level: number): void {
-    for (const database of this.#databases) database.isEnabled = level >= LEVEL
+    for (const database of Object.values(this.databases)) database.isEnabled = level >= LEVEL
   }
 }

@@ -95,11 +95,11 @@ export const nodeFaultsOf =
       for (const machine of world.machines) machine.syncDelayMs = delayMs
       nemesis.after(prng.pick([10, 40]), () => world.machines.forEach((machine) => (machine.syncDelayMs = 0)))
     },
-    /** A hang of the log, or of the applied data only, which blocks applying in the end. */
+    /** A hang of the log, of the value files, or of the applied data only, which blocks applying in the end. */
     diskHang() {
       const machine = nemesis.any()
       if (!machine) return
-      const database = prng.pick([machine.log, machine.data])
+      const database = prng.pick([machine.log, machine.data, ...(world.plan.valueFiles ? [machine.values] : [])])
       database.hold()
       nemesis.after(prng.pick([10, 40]), () => database.release())
     },

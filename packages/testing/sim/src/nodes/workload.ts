@@ -38,10 +38,11 @@ const someLetter = ({ guest }: Rig): string => LETTERS.charAt(guest.random.below
 /** Gets, puts, deletes and compare-and-sets, checked for linearizability. */
 export const registers: StartWorkload = async (rig, pause) => {
   const { clock, random } = rig.guest
-  const { clients } = rig.world.plan
+  const { clients, valueFiles, valueBytesMax } = rig.world.plan
   const client = rig.openClient()
   const all = Array.from({ length: clients }, () => client)
-  const load = startRegisterLoad(all, { letters: LETTERS, clock, random, pause })
+  const valueBytesMin = valueFiles ? valueBytesMax : 0
+  const load = startRegisterLoad(all, { letters: LETTERS, valueBytesMin, clock, random, pause })
   return {
     get operations() {
       return load.operations.length

@@ -1,11 +1,15 @@
 import { assert } from '@base-kv/base'
 import type { Pairs } from '@base-kv/storage'
-import type { SimDatabase } from '../stores/database.ts'
 import type { Machine, StoreFiles } from '../stores/machine.ts'
 import type { StorageCall } from '../stores/storage-failures.ts'
+import type { ValuesImage } from '../stores/value-files.ts'
 import { checkChoice } from './check-choice.ts'
 
-type StoreImage = Pick<StoreFiles, 'store' | 'level'> & { readonly log: Pairs; readonly data: Pairs }
+type StoreImage = Pick<StoreFiles, 'store' | 'level'> & {
+  readonly log: Pairs
+  readonly data: Pairs
+  readonly values: ValuesImage
+}
 
 /** A copy of a data directory. */
 export interface DiskImage {
@@ -35,8 +39,8 @@ export class NodeDisk {
   /** New writes to the Raft log, the applied data or both hang until the result is disposed. A crash loses them. */
   hold(which: 'log' | 'data' | 'all' = 'all'): Disposable {
     checkChoice('database', which, ['log', 'data', 'all'])
-    const held: SimDatabase[] = [this.#machine, ...this.#machine.otherStores.values()].flatMap((files) =>
-      which === 'all' ? [files.log, files.data] : [files[which]],
+    const held = [this.#machine, ...this.#machine.otherStores.values()].flatMap((files) =>
+      which === 'all' ? [files.log, files.data, files.values] : [files[which]],
     )
     for (const database of held) database.hold()
     return { [Symbol.dispose]: () => held.splice(0).forEach((database) => database.release()) }
@@ -156,15 +160,17 @@ export class NodeDisk {
   }
 }
 
-const imageOf = ({ store, level, log, data }: StoreFiles): StoreImage => ({
+const imageOf = ({ store, level, log, data, values }: StoreFiles): StoreImage => ({
   store,
   level,
   log: log.save(),
   data: data.save(),
+  values: values.save(),
 })
 
-function restore(files: StoreFiles, { store, level, log, data }: StoreImage): void {
+function restore(files: StoreFiles, { store, level, log, data, values }: StoreImage): void {
   Object.assign(files, { store, level })
   files.log.restore(log)
   files.data.restore(data)
+  files.values.restore(values)
 }

@@ -18,6 +18,7 @@ const SHARED_OPTIONS: readonly (keyof SimClusterOptions)[] = [
   'limits',
   'mayDiverge',
   'level',
+  'valueFiles',
 ]
 
 export interface SimClusterOptions {
@@ -36,6 +37,8 @@ export interface SimClusterOptions {
   readonly mayDiverge?: boolean
   /** The feature level at which the cluster serves. Default: the latest. */
   readonly level?: number
+  /** Gives the stores value files with these settings. By default they have none. */
+  readonly valueFiles?: Plan['valueFiles']
 }
 
 export interface Leader<Node> {
@@ -155,6 +158,7 @@ function faultFreePlan(
     limits = {},
     mayDiverge = false,
     level = LATEST_LEVEL,
+    valueFiles,
   }: SimClusterOptions,
   electionTimeoutMs: number,
 ): Plan {
@@ -174,5 +178,6 @@ function faultFreePlan(
     limits,
     mayDiverge,
     level,
+    ...(valueFiles && { valueFiles }),
   }
 }

@@ -91,6 +91,16 @@ export const delegatedCopySituations = [
   'mergeDuringDelegatedCopy',
 ] as const
 
+/** What happens to value files, in the plans that have them. */
+export const valueFileSituations = [
+  'valueShared',
+  'logValuesMoved',
+  'dataValuesMoved',
+  'valueFileRemoved',
+  'valueFileRetiredUnderView',
+  'retiredValueRead',
+] as const
+
 /** What the episodes of complete nodes should meet. */
 export const nodeSituations = [
   'callFailed',
@@ -130,6 +140,7 @@ export type Counted =
   | Fault
   | StoreSituation
   | (typeof delegatedCopySituations)[number]
+  | (typeof valueFileSituations)[number]
   | (typeof nodeSituations)[number]
   | RareSituation
 

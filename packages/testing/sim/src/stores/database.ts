@@ -21,17 +21,13 @@ import type { SlowReads } from './slow-reads.ts'
 import type { StorageCall } from './storage-failures.ts'
 import type { TableReads } from './table-reads.ts'
 
-export interface DatabaseDeps {
-  readonly prng: Prng
+/** The timing and the faults of a disk, as one process meets them. */
+export interface DiskDeps {
   /** Schedules `run`, unless the calling process has ended by then. */
   later(delayMs: number, run: () => void): void
   /** The duration of a synced write that starts now. */
   syncMs(): number
   readMs(): number
-  /** Null for a database that is never large. */
-  readonly tables: TableReads | null
-  /** Null for a database that is always cached. */
-  readonly reads: SlowReads | null
   /** Runs `start` as soon as the thread pool has a free thread. */
   whenThreadFree(start: () => void): void
   /** Whether this write should fail. */
@@ -46,6 +42,14 @@ export interface DatabaseDeps {
    * @returns false if the process crashed here
    */
   effect(): boolean
+}
+
+export interface DatabaseDeps extends DiskDeps {
+  readonly prng: Prng
+  /** Null for a database that is never large. */
+  readonly tables: TableReads | null
+  /** Null for a database that is always cached. */
+  readonly reads: SlowReads | null
 }
 
 interface InFlight {

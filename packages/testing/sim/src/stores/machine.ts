@@ -14,12 +14,14 @@ import { must } from '../checkers/violation.ts'
 import type { Prng } from '../prng.ts'
 import { actAs, type Actor, runAs } from '../process-time.ts'
 import type { StoreSituation } from './coverage.ts'
-import { SimDatabase } from './database.ts'
+import { type DiskDeps, SimDatabase } from './database.ts'
 import { type ReadDisk, SlowReads } from './slow-reads.ts'
 import { exitIfInjected, type StorageCall, StorageFailures } from './storage-failures.ts'
 import { idOf } from './store-names.ts'
 import type { SharedWorld } from './shared-world.ts'
 import { TableReads } from './table-reads.ts'
+import { watchValueFiles } from './value-checks.ts'
+import { SimValueFiles } from './value-files.ts'
 
 /** The wall-clock time at which every run starts. */
 export const BEGINNING_MS = 1_800_000_000_000
@@ -42,6 +44,7 @@ export interface Served {
 export interface StoreFiles {
   readonly log: SimDatabase
   readonly data: SimDatabase
+  readonly values: SimValueFiles
   store: StoreId
   /** The feature level in the identity file. */
   level: number
@@ -66,6 +69,7 @@ export class Machine implements StoreFiles, ReadDisk {
   readonly deps: MachineDeps
   readonly log = new SimDatabase()
   readonly data = new SimDatabase()
+  readonly values = new SimValueFiles()
   /** By service: the further stores of a node that hosts several. */
   readonly otherStores = new Map<string, StoreFiles>()
   /** Small files beside the databases. */
@@ -164,6 +168,7 @@ export class Machine implements StoreFiles, ReadDisk {
     this.syncMs = this.world.plan.syncMs
     this.log.releaseAll()
     this.data.releaseAll()
+    this.values.releaseAll()
     this.resume()
   }
 
@@ -185,6 +190,7 @@ export class Machine implements StoreFiles, ReadDisk {
     const files = this.otherStores.get(service) ?? {
       log: new SimDatabase(),
       data: new SimDatabase(),
+      values: new SimValueFiles(),
       store,
       level: FIRST_LEVEL,
     }
@@ -209,9 +215,10 @@ export class Machine implements StoreFiles, ReadDisk {
     this.#end(process)
     this.world.endedAt = this.world.heap.count
     this.effectsUntilCrash = 0
-    for (const { log, data } of [this, ...this.otherStores.values()]) {
+    for (const { log, data, values } of [this, ...this.otherStores.values()]) {
       log.crash(this.deps.prng)
       data.crash(this.deps.prng)
+      values.crash()
     }
     this.#held = []
     this.#isPaused = false
@@ -225,6 +232,7 @@ export class Machine implements StoreFiles, ReadDisk {
     this.dead.push(this.store)
     this.log.wipe()
     this.data.wipe()
+    this.values.wipe()
     this.otherStores.clear()
     this.files.clear()
     this.level = FIRST_LEVEL
@@ -458,8 +466,12 @@ export class Process implements Actor {
       {
         log: this.#engine(files.log, 1, null),
         data: { ...this.#engine(files.data, plan.dataSlowness, this.reads), writeLimit },
+        values:
+          plan.valueFiles &&
+          files.values.open({ ...this.#disk(1, () => 0), readsAtOnce: () => files.data.readsAtOnce }),
       },
       {
+        ...plan.valueFiles,
         ...options,
         cluster: 'sim',
         identity: { store: files.store, cluster: 'sim', formatVersion: 1, created: '', level: files.level },
@@ -476,6 +488,7 @@ export class Process implements Actor {
       },
       deps,
     )
+    if (plan.valueFiles) watchValueFiles(opened, this, machine.world.coverage)
     if (files === machine) this.storage = machine.deps.watched(machine, opened)
     // Report a realistic capacity, because balancers' decisions on an infinite disk would prove nothing.
     Object.defineProperty(opened, 'space', {
@@ -494,17 +507,24 @@ export class Process implements Actor {
 
   #engine(database: SimDatabase, slowness: number, reads: SlowReads | null): ReturnType<SimDatabase['open']> {
     const { machine } = this
-    const hungUntilMs = () => Math.max(machine.hungUntilMs, database === machine.data ? machine.dataStalledUntilMs : 0)
     return database.open({
+      ...this.#disk(slowness, () => (database === machine.data ? machine.dataStalledUntilMs : 0)),
       prng: this.random,
+      tables: database === machine.data ? new TableReads(machine, (delayMs, run) => this.later(delayMs, run)) : null,
+      reads,
+    })
+  }
+
+  #disk(slowness: number, stalledUntilMs: () => number): DiskDeps {
+    const { machine } = this
+    const hungUntilMs = () => Math.max(machine.hungUntilMs, stalledUntilMs())
+    return {
       later: (delayMs, run) => this.later(delayMs, run),
       syncMs: () =>
         (machine.world.plan.isSteady ? slowness * machine.syncMs : this.random.gap(slowness * machine.syncMs)) +
         machine.syncDelayMs +
         Math.max(0, hungUntilMs() - machine.world.heap.now),
       readMs: () => this.random.between(0, 0.2),
-      tables: database === machine.data ? new TableReads(machine, (delayMs, run) => this.later(delayMs, run)) : null,
-      reads,
       whenThreadFree: (start) => this.reads.whenThreadFree(start),
       fails: () => {
         if (--machine.writesUntilFailure >= 0) return machine.isFull
@@ -513,7 +533,7 @@ export class Process implements Actor {
       },
       beforeCall: (call) => this.beforeCall(call),
       effect: () => this.effect(),
-    })
+    }
   }
 
   /** Ends the process immediately, as exit code 74 does. */

@@ -1,5 +1,6 @@
 /** What a seed draws before the run: the cluster, its limits (small, so that rare paths are common) and the faults. */
 import { SERVING_LEVEL } from '@base-kv/landscape'
+import type { StorageOptions } from '@base-kv/storage'
 import type { LinkOptions } from '../network.ts'
 import { Prng } from '../prng.ts'
 import { type Fault, storeFaults } from './coverage.ts'
@@ -51,6 +52,8 @@ export interface Plan extends LinkOptions {
    * operator then also splits or merges the range.
    */
   readonly chunkGapMs?: number
+  /** Without it, the stores keep all values in their databases. */
+  readonly valueFiles?: Pick<StorageOptions, 'valueFileSizes' | 'reclaimCheckMs'>
   /** The faults end with a power failure, after which a bare majority must commit before the other stores return. */
   readonly majorityFirst: boolean
   /** No disk is lost or corrupted, so no replica may be reported as corrupt. */
@@ -130,7 +133,23 @@ export function drawPlan(seed: number, prng: Prng): Plan {
   }
   // Rare, because it aborts most other activity.
   if (prng.chance(0.15)) faults.add('quorumLost')
-  return plan
+  return withValueFiles(seed, plan)
+}
+
+/**
+ * Gives some of the seeds above 100 value files, so small that they are rewritten all the time. This is drawn separately, from a
+ * stream that chooses none of the seeds that other mutants had recorded.
+ */
+function withValueFiles(seed: number, plan: Plan): Plan {
+  const prng = new Prng(seed ^ 0x76616f04)
+  if (seed <= 100 || !prng.chance(0.3) || plan.level !== undefined) return plan
+  const valueFileSizes = {
+    valueBytesMin: prng.pick([4, 40]),
+    logBatchBytesMin: prng.pick([1, 1, 300]),
+    fileBytes: prng.pick([300, 1_000, 4_000]),
+  }
+  // The log separates only the entries that mostly consist of values.
+  return { ...plan, valueBytesMax: 400, valueFiles: { valueFileSizes, reclaimCheckMs: prng.pick([5, 20, 100]) } }
 }
 
 /**

@@ -62,9 +62,9 @@ export class Replicas {
       for (const key of keys) this.#unsyncedRecoveries.delete(key)
       return found
     }
-    log.append = (range, change, onDurable) => {
+    log.append = (range, change, ...rest) => {
       const { entries = [] } = change
-      append(range, change, onDurable)
+      append(range, change, ...rest)
       const [first] = entries
       if (!first) return
       this.configurations(range).logged(entries)
