@@ -5,7 +5,7 @@ import { liveTables, tableName } from '@base-kv/storage'
 
 /** A put at the start of a block: `s`, a slot of eight bytes, a key of the compaction workload, and LevelDB's type. */
 // oxlint-disable-next-line no-control-regex
-const PUT = /s\0{6}[^]{2}([a-z]\/\d\d(?:\/\d)?)\x01/g
+const PUT = /s\0{6}[^]{2}([a-z]\/\d\d(?:\/\d\d?)?)\x01/g
 
 export interface FlippedBit {
   readonly table: string

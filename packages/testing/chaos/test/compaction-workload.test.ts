@@ -1,7 +1,7 @@
 import { deflateSync } from 'node:zlib'
 import { expect, test } from '@jest/globals'
 import { seededRandom } from '@base-kv/test-kit'
-import { decodeValue, encodeValue, VALUE_BYTES } from '../src/compaction/values.ts'
+import { decodeValue, encodeValue } from '../src/compaction/values.ts'
 import { allKeys, hotKeys, type PlannedWrite, planWrites } from '../src/compaction/write-plan.ts'
 
 function groupsOf(seed: number): (readonly PlannedWrite[])[] {
@@ -24,10 +24,10 @@ test('the plan has deletes and phases without hot keys, and no group writes a ke
 
 test('a value is incompressible and identifies its version, unless a byte changes', () => {
   const value = encodeValue(123_456)
-  expect(deflateSync(value).length).toBeGreaterThanOrEqual(VALUE_BYTES)
+  expect(deflateSync(value).length).toBeGreaterThanOrEqual(value.length)
   expect(decodeValue(value)).toBe(123_456)
   expect(decodeValue(undefined)).toBeNull()
   expect(decodeValue(value.subarray(1))).toBe('corrupt')
-  value.writeUInt8(value.readUInt8(VALUE_BYTES - 1) ^ 1, VALUE_BYTES - 1)
+  value.writeUInt8(value.readUInt8(value.length - 1) ^ 1, value.length - 1)
   expect(decodeValue(value)).toBe('corrupt')
 })

@@ -10,7 +10,7 @@ import { takeBackup } from './backup.ts'
 import type { Checker } from './checker.ts'
 import type { KeyState, Model } from './model.ts'
 import { probeReplicas } from './probe-replicas.ts'
-import { decodeValue, encodeValue, VALUE_BYTES } from './values.ts'
+import { decodeValue, encodeValue, MEAN_VALUE_BYTES, valueBytes } from './values.ts'
 import { hotKeys, type PlannedWrite, planWrites } from './write-plan.ts'
 
 /** Each byte is written many times over by replication and compaction. This rate leaves CPU time for other work. */
@@ -119,7 +119,7 @@ export class Workload {
   }
 
   async #writeGroup(writes: readonly PlannedWrite[]): Promise<void> {
-    const durationMs = (1_000 * writes.length * VALUE_BYTES) / WRITE_BYTES_PER_SECOND
+    const durationMs = (1_000 * writes.length * MEAN_VALUE_BYTES) / WRITE_BYTES_PER_SECOND
     await Promise.all([sleep(durationMs), ...writes.map((write) => this.#write(write))])
   }
 
@@ -136,10 +136,10 @@ export class Workload {
       return this.#reportIfUnexpected('a write', toKvError(thrown))
     }
     model.acknowledge(write, sharedClock.monotonicMs())
-    if (kind === 'delete') this.counts.deletes++
+    if (write.version === null) this.counts.deletes++
     else {
       this.counts.puts++
-      this.counts.bytes += VALUE_BYTES
+      this.counts.bytes += valueBytes(write.version)
     }
   }
 

@@ -14,7 +14,8 @@ export interface PlannedWrite {
 }
 
 const HOT_KEYS_PER_LETTER = 16
-const NEIGHBOURS_PER_HOT_KEY = 3
+const NEIGHBOURS_PER_HOT_KEY = 24
+const NEIGHBOURS_PER_PASS = 32
 const HOT_KEYS_PER_ROUND = 6
 const PASSES_PER_ROUND = 12
 /** After this many rounds, only neighbours are written for a while. */
@@ -42,12 +43,12 @@ export function* planWrites(random: Random): Generator<readonly PlannedWrite[], 
       const keys = sample(random, hotKeys, HOT_KEYS_PER_ROUND)
       const pass = (deletePercent: number): PlannedWrite[] => [
         ...keys.map((key): PlannedWrite => ({ key, kind: random.below(100) < deletePercent ? 'delete' : 'put' })),
-        ...neighbourPuts(1),
+        ...neighbourPuts(NEIGHBOURS_PER_PASS),
       ]
       for (let count = 0; count < PASSES_PER_ROUND; count++) yield pass(5)
       yield pass(67)
     }
-    for (let count = 0; count < QUIET_PASSES; count++) yield neighbourPuts(HOT_KEYS_PER_ROUND)
+    for (let count = 0; count < QUIET_PASSES; count++) yield neighbourPuts(NEIGHBOURS_PER_PASS)
   }
 }
 
