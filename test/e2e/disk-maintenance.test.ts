@@ -6,8 +6,9 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit'
 import { still, TestCluster } from '../harness/cluster.ts'
 
-const KEYS = Array.from({ length: 40 }, (_, i) => `k${10 + i}`)
-const VALUE_BYTES = 8 * 1024
+const KEYS = Array.from({ length: 80 }, (_, i) => `k${10 + i}`)
+/** Just small enough to stay in LevelDB's tables. */
+const VALUE_BYTES = 4_000
 
 let nodes: TestCluster
 beforeAll(async () => {
@@ -68,7 +69,7 @@ test('a node with a corrupt table gets new replicas, and its intact keys can be 
     stderr: expect.stringMatching(/^lost: keys from "k\d+" to "k\d+"/),
   })
   const salvaged = stdout.trim().split('\n')
-  expect(salvaged.length).toBeGreaterThanOrEqual(KEYS.length - 3)
+  expect(salvaged.length).toBeGreaterThanOrEqual(KEYS.length - 6)
   expect((await nodes.ok(['export'], { inProcess: true })).split('\n')).toEqual(expect.arrayContaining(salvaged))
 })
 
