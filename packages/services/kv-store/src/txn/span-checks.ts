@@ -62,7 +62,7 @@ export async function spanKeys(request: v1.ScanRequest, state: RangeReader): Pro
   const [span] = clip([asked], toSpan(state.boundary))
   if (span?.start !== asked.start) throw outside()
   await using view = state.readView(toBoundary(span))
-  await using iterator = view.scan('user', { ...toBoundary(span), pagePairs: request.limit })
+  await using iterator = view.scan('user', { ...toBoundary(span), pagePairs: request.limit, mayOmitValues: true })
   const keys: v1.KeyAt.$Properties[] = []
   let bytes = 0
   const answer = (next: string): Uint8Array =>
@@ -70,9 +70,9 @@ export async function spanKeys(request: v1.ScanRequest, state: RangeReader): Pro
   while (keys.length < request.limit && bytes < ANSWER_BYTES) {
     const pairs = await iterator.next()
     if (pairs.length === 0) return answer(span.end)
-    for (const [key, value, { revision } = FIRST_META] of pairs) {
+    for (const [key, value, { revision, omittedBytes } = FIRST_META] of pairs) {
       keys.push({ key, revision })
-      bytes += key.length + value.length
+      bytes += key.length + (omittedBytes ?? value.length)
     }
   }
   return answer(successor(toKey(keys.at(-1)?.key)))

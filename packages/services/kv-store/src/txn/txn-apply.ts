@@ -7,7 +7,7 @@ import { replayLevels } from '@base-kv/range'
 import type { Applying } from '../commands/command.ts'
 import { EMPTY, locked, outside } from '../kv-commands.ts'
 import { holds, type Span, toBoundary } from '../spans.ts'
-import { describeMeta, readEntry } from '../state/entry.ts'
+import { describeMeta, readEntry, readMeta } from '../state/entry.ts'
 import type { KvState, PairWriter } from '../state/kv-state.ts'
 import { checkReplySize } from './check-txn.ts'
 import { contentsAfter, readContents } from './outcomes.ts'
@@ -158,7 +158,7 @@ function evaluate({ pairs, state }: Applying, { txn, turn, nowMs }: Omit<Intent,
   const takesTurns = turn && state.level >= replayLevels.extendedTransactions
   if (takesTurns && turn.yieldsAt?.length)
     return { gets, counters, succeeded: false, conflict: { key: turn.yieldsAt, hasWaiters: true } }
-  const failed = txn.checks.find((check) => !passes(check, readEntry(pairs, check.key)))
+  const failed = txn.checks.find((check) => !passes(check, (check.value ? readEntry : readMeta)(pairs, check.key)))
   return { gets, counters, succeeded: !failed, conflict: takesTurns && failed ? { key: keyBytes(failed.key) } : null }
 }
 
