@@ -61,6 +61,8 @@ export interface EngineBatch {
    * store without value files.
    */
   putLarge?(key: Uint8Array, record: LargeRecord): void
+  /** The key is about to get a value that may be far smaller than its present one, which then counts as deleted. */
+  mayFree?(key: Uint8Array): void
   readonly bytes: number
   /** Call it once, with no other write in flight. With `sync`, the batch is durable when resolved. */
   write(options: { readonly sync: boolean }): Promise<void>

@@ -40,7 +40,7 @@ export class LevelEngine implements Engine {
   readonly tables: TableVerifier
   readonly views: ReadViews
   /** Is told of the deletes in each batch. */
-  deletes: Pick<DeletedSpans, 'count' | 'add' | 'measure'> | null = null
+  deletes: Pick<DeletedSpans, 'count' | 'sample' | 'add' | 'measure'> | null = null
   onReadError: (() => void) | null = null
   readonly #database: LevelDatabase
   readonly #gaps: Gaps
@@ -196,6 +196,10 @@ class LevelBatch implements EngineBatch {
     this.#batch.del(key)
     this.keys.add(key)
     this.bytes += key.length
+  }
+
+  mayFree(key: Uint8Array): void {
+    this.#counter?.sample(key, this.#deletes++)
   }
 
   write(options: { readonly sync: boolean }): Promise<void> {

@@ -43,6 +43,16 @@ async function filled(directory: string, options: Parameters<typeof open>[1]): P
 const shrinks = (directory: string, database?: string) =>
   until('the tables shrink', async () => (await tableBytes(directory, database)) < TOTAL / 10)
 
+test('values from before level 6 are reclaimed when references replace them', async () => {
+  await using folder = await temporaryFolder()
+  const storage = await filled(folder.path, EAGER)
+  await storage.enableLevel(6)
+  await change(storage, () => randomBytes(VALUE_BYTES))
+  await shrinks(folder.path)
+  expect(await pairsOf(storage)).toHaveLength(KEYS)
+  await storage.close()
+})
+
 test('deleted values are reclaimed, and an older read view still has them', async () => {
   await using folder = await temporaryFolder()
   const storage = await filled(folder.path, EAGER)

@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, jest, test } from '@jest/globals'
 import { logIndex } from '@base-kv/base'
-import { all, applied, bytes, entry, point, R1, record } from './fixtures.ts'
+import { openMemoryStorage } from '../src/index.ts'
+import { all, applied, bytes, deps, entry, point, R1, record } from './fixtures.ts'
 import {
   applyWrites,
   contentsOf,
@@ -294,6 +295,26 @@ describe('reclaiming', () => {
     expect(await contentsOf(storage)).toEqual(digests(putsOf(keysOf(32).slice(24))))
   })
 
+  test('a low disk ends the long pause after a pass over many files', async () => {
+    const disks = newDisks()
+    await using filled = await withRange(openInMemory(disks, NO_RECLAIMING))
+    await write(filled, putsOf(keysOf(320)))
+    await filled.close()
+    // The first pass looks up at least 320 keys, which earns a pause of as many milliseconds.
+    let nowMs = 0
+    const clock = { ...deps.clock, monotonicMs: () => nowMs }
+    const options = { cluster: 'test', onPoison() {}, valueFileSizes: SMALL_FILES, reclaimCheckMs: 1 }
+    await using storage = await disposable(openMemoryStorage(disks, options, { ...deps, clock }))
+    await until(() => [...disks.log.current.keys()].filter((key) => key.startsWith('v')).length === 1)
+    await sleep(50)
+    await write(storage, deletesOf(keysOf(320)))
+    nowMs = 100
+    await sleep(50)
+    expect(disks.values.files.size).toBe(20)
+    Object.assign(storage.space, { low: true })
+    await until(() => disks.values.files.size === 0)
+  })
+
   test('an idle store stops looking for garbage', async () => {
     await using storage = await withRange(openInMemory(newDisks()))
     await write(storage, putsOf(keysOf(32)))
@@ -306,5 +327,50 @@ describe('reclaiming', () => {
     await write(storage, deletesOf([keyOf(0)]))
     await until(() => surveys.mock.calls.length > 0)
     expect(surveys).toHaveBeenCalled()
+  })
+})
+
+describe('compression', () => {
+  const documentsOf = (keys) => keys.map((key) => [key, Buffer.alloc(4 * KIB, `{"order":"${key}"},`)] as const)
+
+  test('compressible values shrink in the background, and read and move like any others', async () => {
+    const disks = newDisks()
+    const puts = [...documentsOf(keysOf(62)), ...putsOf(['noise1', 'noise2'])]
+    await using storage = await withRange(openInMemory(disks))
+    await write(storage, puts)
+    await until(() => disks.values.bytes < 16 * KIB)
+    await storage.close()
+
+    await using again = await disposable(openInMemory(disks, NO_RECLAIMING))
+    expect(await contentsOf(again)).toEqual(digests(puts))
+    expect(again.data.range(R1).getStored('user', keyOf(0), true)).toMatchObject({ omittedBytes: 4 * KIB })
+    await using view = again.data.range(R1).readView()
+    await using scan = view.scan('user', { ...WHOLE, pageBytes: 16 * KIB })
+    expect(await scan.next()).toHaveLength(4)
+    await write(again, deletesOf(['noise1', 'noise2']))
+    const { bytesAfter, bytesBefore } = await again.compact()
+    expect(bytesBefore - bytesAfter).toBe(8 * KIB)
+    await again.values.verifier.checkAll(async () => {})
+    expect(await contentsOf(again)).toEqual(digests(documentsOf(keysOf(62))))
+  })
+
+  test('a value that only begins compressibly is rewritten once', async () => {
+    const disks = newDisks()
+    await using storage = await withRange(openInMemory(disks, NO_RECLAIMING))
+    await write(storage, [['key', valueFor('key', 60 * KIB).fill(0, 0, 4 * KIB)]])
+    await storage.compact()
+    await storage.compact()
+    expect([...disks.values.files].map(([file, { length }]) => [file, length])).toEqual([[2, 60 * KIB]])
+  })
+
+  test.each(['before', 'after'])('a bit that flips %s the compression fails the read and the scrub', async (when) => {
+    const disks = newDisks()
+    await using storage = await withRange(openInMemory(disks, NO_RECLAIMING))
+    await write(storage, documentsOf(keysOf(8)))
+    if (when === 'before') disks.values.files.get(1)![20]! ^= 1
+    await storage.compact()
+    if (when === 'after') disks.values.files.get(2)![20]! ^= 1
+    await expect(contentsOf(storage)).rejects.toMatchObject({ code: 'Corrupt' })
+    await expect(storage.values.verifier.checkAll(async () => {})).rejects.toMatchObject({ code: 'Corrupt' })
   })
 })

@@ -122,8 +122,8 @@ export function decodeValue(slotKey: Uint8Array, stored: Uint8Array): StoredValu
  */
 export function decodeOmitting(slotKey: Uint8Array, stored: Uint8Array): StoredValue {
   if (!isReference(stored)) return decodeValue(slotKey, stored)
-  const { tail, length } = decodeReference(slotKey, stored)
-  return tail.length > TRAILER ? { ...readVersioned(tail, tail.length - TRAILER), omittedBytes: length } : NO_BYTES
+  const { tail, size } = decodeReference(slotKey, stored)
+  return tail.length > TRAILER ? { ...readVersioned(tail, tail.length - TRAILER), omittedBytes: size } : NO_BYTES
 }
 
 function corruptValue(slotKey: Uint8Array, how: string): KvError {

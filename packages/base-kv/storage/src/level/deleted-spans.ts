@@ -40,9 +40,14 @@ export class DeletedSpans {
   count(key: Uint8Array, ordinal: number): void {
     const text = keyText(key)
     this.add(text, text, key.length)
+    this.sample(key, ordinal)
+  }
+
+  /** Like `count`, for only the key's value, if it has one. */
+  sample(key: Uint8Array, ordinal: number): void {
     if (!this.#stored) return
-    if (ordinal < SAMPLE_FIRST) this.#samples.set(keyBytes(text), 1)
-    else if ((ordinal - SAMPLE_FIRST) % SAMPLE_STRIDE === 0) this.#samples.set(keyBytes(text), SAMPLE_STRIDE)
+    if (ordinal < SAMPLE_FIRST) this.#samples.set(Uint8Array.from(key), 1)
+    else if ((ordinal - SAMPLE_FIRST) % SAMPLE_STRIDE === 0) this.#samples.set(Uint8Array.from(key), SAMPLE_STRIDE)
   }
 
   /**
@@ -54,7 +59,7 @@ export class DeletedSpans {
     if (samples.size === 0 || !this.#stored) return null
     this.#samples = new Map()
     const add = (value: Uint8Array | undefined, key: Uint8Array): void =>
-      this.add(keyText(key), keyText(key), (samples.get(key) ?? 0) * (value?.length ?? 0))
+      value && this.add(keyText(key), keyText(key), (samples.get(key) ?? 0) * value.length)
     try {
       return this.#reads.each(this.#stored, [...samples.keys()], add)?.catch(() => {}) ?? null
     } catch {

@@ -1,5 +1,6 @@
 /** Moves the live values out of a value file, in steps that each hold up the database's other writes only briefly. */
 import { killPoint } from '@base-kv/base'
+import { compress } from './compression.ts'
 import type { IndexEntry } from './reverse-index.ts'
 import type { LiveValue, MovedValue, SeparatedDatabase } from './separated-database.ts'
 import { recordsIn } from './separated-view.ts'
@@ -7,9 +8,12 @@ import type { ValueFile, ValueFiles } from './value-files.ts'
 
 const STEP_KEYS = 256
 const STEP_BYTES = 4 * 1024 * 1024
+/** Compressing this much blocks the event loop for about 5 ms. */
+const COMPRESSED_AT_ONCE_BYTES = 1024 * 1024
 
 export interface RewriteDeps {
   readonly files: ValueFiles
+  readonly compresses: boolean
   /**
    * Awaited before each step.
    * @param bytes that the step will write
@@ -30,11 +34,12 @@ export async function leaveFile(database: SeparatedDatabase, file: ValueFile, de
   const { entries, parts } = await database.index.read(file.id)
   let copiedBytes = 0
   for await (const live of liveSteps(database, entries, () => deps.beforeStep(0))) {
-    const bytes = bytesOf(live)
-    await deps.beforeStep(bytes)
-    await database.move(await readValues(database, live, deps.files))
+    await deps.beforeStep(bytesOf(live))
+    const read = await readValues(database, live, deps.files)
+    const values = deps.compresses ? await compressAll(read, deps) : read
+    await database.move(values)
     killPoint('values.moved')
-    copiedBytes += bytes
+    for (const { value } of values) copiedBytes += value.length
   }
   if (parts.length > 0) await database.deleteIndex(parts)
   database.batchesByFile.delete(file.id)
@@ -65,12 +70,26 @@ export async function* liveSteps(
   if (step.length > 0) yield step
 }
 
+async function compressAll(values: readonly MovedValue[], deps: RewriteDeps): Promise<MovedValue[]> {
+  const compressed: MovedValue[] = []
+  let bytes = 0
+  for (const moved of values) {
+    compressed.push(compress(moved))
+    bytes += moved.value.length
+    if (bytes < COMPRESSED_AT_ONCE_BYTES) continue
+    await deps.beforeStep(0)
+    bytes = 0
+  }
+  return compressed
+}
+
+/** Reads them as they are stored, compressed or not. */
 async function readValues(
   { reads }: SeparatedDatabase,
   live: readonly LiveValue[],
   files: ValueFiles,
 ): Promise<MovedValue[]> {
-  const byReference = new Map(live.map((one) => [one.reference, one]))
+  const byReference = new Map(live.map((one) => [{ ...one.reference, size: one.reference.length }, one]))
   const values: MovedValue[] = []
   await reads.each(recordsIn(files), [...byReference.keys()], (record, reference) => {
     const { head, length } = reference

@@ -1,6 +1,8 @@
 /** Estimates how many bytes of each value file one database still refers to, from a sample of the file's references. */
+import { compressedShare } from './compression.ts'
 import type { IndexEntry } from './reverse-index.ts'
 import type { SeparatedDatabase } from './separated-database.ts'
+import type { ValueDisk } from './value-disk.ts'
 import type { ValueFile } from './value-files.ts'
 
 /** The standard error of a file's estimate is then at most a tenth of the file. */
@@ -14,21 +16,26 @@ interface Sample {
   readonly hasIndex: boolean
   /** The entries that were live at the latest look, each with the bytes that it stands for. A dead one stays dead. */
   weights: ReadonlyMap<IndexEntry, number>
+  compressedShare?: number
 }
 
 export interface FileUse {
   readonly liveBytes: number
+  /** The share of those bytes that compression would leave. */
+  readonly compressedShare: number
   /** Whether the database has a reverse index of the file. */
   readonly hasIndex: boolean
 }
 
 export class LiveSamples {
   readonly #database: SeparatedDatabase
+  readonly #disk: ValueDisk
   readonly #samples = new WeakMap<ValueFile, Sample>()
   /** Counts the keys that it has looked up. */
   lookups = 0
 
-  constructor(database: SeparatedDatabase) {
+  constructor(database: SeparatedDatabase, disk: ValueDisk) {
+    this.#disk = disk
     this.#database = database
   }
 
@@ -46,7 +53,9 @@ export class LiveSamples {
     this.lookups += weights.size
     const live = await database.live([...weights.keys()])
     sample.weights = new Map(live.map(({ entry }) => [entry, weights.get(entry) as number]))
-    return { liveBytes: sample.weights.values().reduce((sum, bytes) => sum + bytes, 0), hasIndex }
+    sample.compressedShare ??= database.name === 'data' ? await compressedShare(this.#disk, live) : 1
+    const liveBytes = sample.weights.values().reduce((sum, bytes) => sum + bytes, 0)
+    return { liveBytes, compressedShare: sample.compressedShare, hasIndex }
   }
 
   /** Call it when the database has left the file. */

@@ -1,7 +1,7 @@
 /** A batch that can put a value into a value file, and a reference to it into the database. */
 import { keyText } from '../data/key-text.ts'
 import type { EngineBatch, LargeRecord, LogBatch } from '../engine.ts'
-import { encodeReference, type Place } from './reference.ts'
+import { encodeReference, type Place, type Reference } from './reference.ts'
 import type { IndexEntry } from './reverse-index.ts'
 
 export interface BatchOwner {
@@ -37,8 +37,15 @@ export class SeparatedBatch<Inner extends EngineBatch = EngineBatch> implements 
 
   putLarge(key: Uint8Array, { head, value, tail, checksum }: LargeRecord): void {
     if (!this.#owner.isEnabled) return this.inner.put(key, Buffer.concat([head, value, tail]))
+    this.inner.mayFree?.(key)
+    this.putReference(key, { head, value, tail, checksum }, { size: value.length, isFinal: false })
+  }
+
+  /** Like `putLarge`, for a value in the form in which it is stored. */
+  putReference(key: Uint8Array, record: LargeRecord, { size, isFinal }: Pick<Reference, 'size' | 'isFinal'>): void {
+    const { head, value, tail, checksum } = record
     const { file, offset, length } = this.#owner.place(value)
-    this.inner.put(key, encodeReference(key, { file, offset, length, head, tail }))
+    this.inner.put(key, encodeReference(key, { file, offset, length, size, isFinal, head, tail }))
     this.references.push({ file, offset, length, checksum, key: keyText(key) })
     this.#valueBytes += length
   }

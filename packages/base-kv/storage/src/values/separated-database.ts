@@ -33,6 +33,7 @@ export interface LiveValue {
 }
 
 export interface MovedValue extends LiveValue {
+  /** As it is to be stored. */
   readonly value: Uint8Array
 }
 
@@ -91,14 +92,13 @@ export class SeparatedDatabase implements BatchOwner {
     return live
   }
 
-  /** Appends the values again, unless their keys have changed meanwhile. They keep their checksums. Durable when resolved. */
+  /** Appends the values again, unless their keys have changed meanwhile. Their records keep their checksums. Durable when resolved. */
   move(values: readonly MovedValue[]): Promise<void> {
     return this.#writeOwn((batch) => {
-      for (const { entry, value } of values) {
+      for (const { entry, reference, value } of values) {
         const key = keyBytes(entry.key)
-        const reference = referenceOf(entry, this.#deps.engine.get(key))
-        if (reference)
-          batch.putLarge(key, { head: reference.head, value, tail: reference.tail, checksum: entry.checksum })
+        const current = referenceOf(entry, this.#deps.engine.get(key))
+        if (current) batch.putReference(key, { ...current, value, checksum: entry.checksum }, reference)
       }
     })
   }

@@ -92,7 +92,7 @@ class ResolvingIterator implements EngineIterator {
       if (page.length > 0 && (bytes >= pageBytes || page.length >= pairs)) break
       const reference = isReference(pair[1]) ? decodeReference(pair[0], pair[1]) : null
       if (reference) references.set(reference, page.length)
-      bytes += (reference ?? pair[1]).length
+      bytes += reference?.size ?? pair[1].length
       page.push(pair)
     }
     this.#rest = stored.slice(page.length)

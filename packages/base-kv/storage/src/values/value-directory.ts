@@ -69,6 +69,8 @@ export class ValueDirectory implements ValueDisk {
       this.#closeDescriptor(file)
       await this.seal(file)
       await rm(this.#path(file), { force: true })
+      // A read whose pin is broken may have opened it again meanwhile.
+      this.#closeDescriptor(file)
     } catch (thrown) {
       throw this.#failure('remove', file, thrown)
     }

@@ -1,7 +1,7 @@
 /** The value files of one store, which its two databases share (docs/adr/0023-value-files.md). */
 import { type Clock, killPoint, KvError } from '@base-kv/base'
 import type { Poison } from '../poison.ts'
-import { allocateRecord, type Place, type Reference } from './reference.ts'
+import { allocateRecord, expandRecord, type Place, type Reference } from './reference.ts'
 import { type ValueDisk, valueFileName, type ValueReader } from './value-disk.ts'
 
 export interface ValueFile {
@@ -106,7 +106,8 @@ export class ValueFiles {
   /** Like `read`, without blocking the event loop. */
   async load(reference: Reference, reader: ValueReader, pin?: Pin): Promise<Uint8Array> {
     const { record, value } = allocateRecord(reference)
-    if (await this.disk.load(reference.file, reference.offset, value, reader).catch(this.#fail)) return record
+    if (await this.disk.load(reference.file, reference.offset, value, reader).catch(this.#fail))
+      return expandRecord(reference, record)
     throw missingValue(reference.file, pin)
   }
 
@@ -151,7 +152,7 @@ export class ValueFiles {
 export function readRecord(disk: ValueDisk, reference: Reference, pin?: Pin): Uint8Array {
   const { record, value } = allocateRecord(reference)
   if (!disk.read(reference.file, reference.offset, value)) throw missingValue(reference.file, pin)
-  return record
+  return expandRecord(reference, record)
 }
 
 export function missingValue(file: number, pin?: Pin): KvError {

@@ -4,19 +4,22 @@ import { keyBytes } from '../data/key-text.ts'
 import type { EngineSlice } from '../engine.ts'
 import { TaskTimer } from '../level/task-timer.ts'
 import type { Compacted, DiskSpace, StorageDeps } from '../ports.ts'
+import { compressedShare } from './compression.ts'
 import { bytesOf, leaveFile, liveSteps, type RewriteDeps } from './file-rewrite.ts'
 import { LiveSamples } from './live-samples.ts'
 import type { IndexEntry } from './reverse-index.ts'
-import type { SeparatedDatabase } from './separated-database.ts'
+import type { LiveValue, SeparatedDatabase } from './separated-database.ts'
 import type { ValueFile, ValueFiles } from './value-files.ts'
 
 const MIB = 1024 * 1024
-/** The size of the files to that of their live values, above which the emptiest ones are rewritten. */
+/** The size of the files to that of their live values after compression, above which the emptiest ones are rewritten. */
 const AMPLIFICATION_MAX = 1.35
 /** No file is rewritten for less garbage than this share, which the commands around its values can take by themselves. */
 const GARBAGE_SHARE_MIN = 0.05
 /** The pause between two passes for each key that a pass looks up. It keeps them to about 1% of a core. */
 const PAUSE_MS_PER_LOOKUP = 1
+/** On a low disk, the pauses are this many times shorter. */
+const LOW_DISK_HASTE = 10
 /** A pass yields to the event loop after this many files. */
 const FILES_AT_ONCE = 8
 /** An active file is left alone until it has not been used for this many checks, since it would otherwise be replaced all the time. */
@@ -38,7 +41,9 @@ export interface ValueReclaimerDeps extends StorageDeps {
 
 interface Surveyed {
   readonly file: ValueFile
+  /** What a rewrite would write. */
   readonly liveBytes: number
+  readonly compresses: boolean
 }
 
 export class ValueReclaimer {
@@ -53,9 +58,13 @@ export class ValueReclaimer {
   #rewriting: Promise<unknown> = Promise.resolve()
 
   constructor(options: ValueReclaimerOptions, deps: ValueReclaimerDeps) {
+    const { databases, files } = deps
     this.#options = options
     this.#deps = deps
-    this.#samples = { log: new LiveSamples(deps.databases.log), data: new LiveSamples(deps.databases.data) }
+    this.#samples = {
+      log: new LiveSamples(databases.log, files.disk),
+      data: new LiveSamples(databases.data, files.disk),
+    }
     this.#automatic = new TaskTimer(deps.timers)
     this.#requested = new TaskTimer(deps.timers)
   }
@@ -86,20 +95,25 @@ export class ValueReclaimer {
   }
 
   async #run(): Promise<void> {
-    const { databases, space, log } = this.#deps
+    const { databases, space, clock, log } = this.#deps
     const timer = this.#automatic
     const lookups = (): number => this.#samples.log.lookups + this.#samples.data.lookups
     let settledAt = ''
-    let pauseMs = 0
+    let last = { endMs: 0, pauseMs: 0 }
     let isFailing = false
     while (!timer.isStopped) {
       try {
-        await timer.sleep(Math.max(this.#options.checkMs, space.newest.low ? 0 : pauseMs))
+        await timer.sleep(this.#options.checkMs)
         await this.#removeRetired()
-        const state = `${databases.log.batches} ${databases.data.batches} ${space.newest.low}`
+        const { low } = space.newest
+        const state = `${databases.log.batches} ${databases.data.batches} ${low}`
+        if (state === settledAt || clock.monotonicMs() - last.endMs < last.pauseMs / (low ? LOW_DISK_HASTE : 1))
+          continue
         const before = lookups()
-        if (state !== settledAt && (await this.#pass())) settledAt = state
-        pauseMs = (lookups() - before) * PAUSE_MS_PER_LOOKUP
+        const passing = this.#pass().finally(() => {
+          last = { endMs: clock.monotonicMs(), pauseMs: (lookups() - before) * PAUSE_MS_PER_LOOKUP }
+        })
+        if (await passing) settledAt = state
         isFailing = false
       } catch (thrown) {
         if (!(thrown instanceof KvError)) throw thrown
@@ -120,7 +134,7 @@ export class ValueReclaimer {
     let excessBytes = surveyed.reduce((sum, { file }) => sum + file.bytes, -allowedBytes)
     for (const one of surveyed.sort((a, b) => garbageShare(b) - garbageShare(a))) {
       if (one.liveBytes > 0 && (excessBytes <= 0 || garbageShare(one) < GARBAGE_SHARE_MIN)) break
-      await this.#rewrite(one.file, this.#automatic)
+      await this.#rewrite(one, this.#automatic)
       excessBytes -= one.file.bytes - one.liveBytes
     }
     return ready.length === all.length
@@ -146,8 +160,7 @@ export class ValueReclaimer {
         await this.#inTurn(() => leaveFile(this.#deps.databases.log, file, this.#steps(this.#automatic)))
         this.#samples.log.forget(file)
       }
-      // Bytes that both refer to count twice, since a rewrite would copy them twice.
-      surveyed.push({ file, liveBytes: Math.min(file.bytes, log.liveBytes + data.liveBytes) })
+      surveyed.push(surveyOf(file, log.liveBytes, data.liveBytes, data.compressedShare))
     }
     return surveyed
   }
@@ -156,20 +169,19 @@ export class ValueReclaimer {
     const { files, databases } = this.#deps
     const timer = this.#requested
     const isInside = ({ key }: IndexEntry): boolean => slices.some((slice) => contains(slice, keyBytes(key)))
+    const liveAmong = async (database: SeparatedDatabase, entries: readonly IndexEntry[]): Promise<LiveValue[]> =>
+      (await Array.fromAsync(liveSteps(database, entries, () => timer.sleep(0)))).flat()
     const sizes = { bytesBefore: 0, bytesAfter: 0 }
     for (const file of files.all) {
       timer.throwIfStopped()
       const { entries } = await databases.data.index.read(file.id)
       if (!entries.some(isInside)) continue
-      let liveBytes = 0
-      for (const database of [databases.log, databases.data]) {
-        const own = database === databases.data ? entries : (await database.index.read(file.id)).entries
-        for await (const live of liveSteps(database, own, () => timer.sleep(0))) liveBytes += bytesOf(live)
-      }
+      const log = await liveAmong(databases.log, (await databases.log.index.read(file.id)).entries)
+      const data = await liveAmong(databases.data, entries)
+      const surveyed = surveyOf(file, bytesOf(log), bytesOf(data), await compressedShare(files.disk, data))
       const { bytes } = file
       sizes.bytesBefore += bytes
-      sizes.bytesAfter +=
-        garbageShare({ file, liveBytes }) < GARBAGE_SHARE_MIN ? bytes : await this.#rewrite(file, timer)
+      sizes.bytesAfter += garbageShare(surveyed) < GARBAGE_SHARE_MIN ? bytes : await this.#rewrite(surveyed, timer)
       onStep(bytes)
     }
     await this.#removeRetired()
@@ -177,12 +189,12 @@ export class ValueReclaimer {
   }
 
   /** @returns the bytes that were copied */
-  #rewrite(file: ValueFile, timer: TaskTimer): Promise<number> {
+  #rewrite({ file, compresses }: Surveyed, timer: TaskTimer): Promise<number> {
     const { files, databases } = this.#deps
     return this.#inTurn(async () => {
       if (!files.find(file.id)) return 0
       const logBytes = await leaveFile(databases.log, file, this.#steps(timer))
-      const dataBytes = await leaveFile(databases.data, file, this.#steps(timer))
+      const dataBytes = await leaveFile(databases.data, file, { ...this.#steps(timer), compresses })
       files.retire(file)
       await this.#removeRetired()
       return logBytes + dataBytes
@@ -202,7 +214,7 @@ export class ValueReclaimer {
         },
       )
     }
-    return { files, beforeStep }
+    return { files, beforeStep, compresses: false }
   }
 
   #inTurn<T>(rewrite: () => Promise<T>): Promise<T> {
@@ -219,5 +231,12 @@ export class ValueReclaimer {
     return this.#deps.files.removeRetired(this.#breaksPins)
   }
 }
+
+/** Bytes that both databases refer to count twice, since a rewrite would copy them twice. */
+const surveyOf = (file: ValueFile, logBytes: number, dataBytes: number, share: number): Surveyed => ({
+  file,
+  liveBytes: Math.min(file.bytes, logBytes + share * dataBytes),
+  compresses: share < 1,
+})
 
 const garbageShare = ({ file, liveBytes }: Surveyed): number => 1 - liveBytes / Math.max(1, file.bytes)
