@@ -216,6 +216,7 @@ export class Operator {
     const dead = new Set(this.#world.machines.flatMap((machine) => machine.dead))
     if (dead.size === 0) return
     const isLost = (voters: readonly StoreId[]) => 2 * voters.filter((store) => dead.has(store)).length >= voters.length
+    const survivors = new Map<RangeId, Machine[]>()
     for (const machine of this.#world.machines) {
       const store = machine.up?.store
       for (const { id, config, leader, lastIndex } of store?.describe().ranges ?? []) {
@@ -225,9 +226,27 @@ export class Operator {
           !(isLost(config.voters) || (config.nextVoters.length > 0 && isLost(config.nextVoters)))
         )
           continue
-        this.#execute(machine, `recover ${id}`, store.recover(id), () => this.#world.coverage.add('rangeRecovered'))
+        if (survivors.has(id)) survivors.get(id)?.push(machine)
+        else this.#recoverFrom(id, machine, survivors.getOrInsert(id, []))
       }
     }
+  }
+
+  /** Asks another survivor only after a refusal, because two recoveries at once would give two ranges with the same keys. */
+  #recoverFrom(id: RangeId, machine: Machine, others: Machine[]): void {
+    const askNext = (): void => {
+      const next = others.shift()
+      if (next) this.#recoverFrom(id, next, others)
+    }
+    const store = machine.up?.store
+    if (!store) return askNext()
+    this.#execute(
+      machine,
+      `recover ${id}`,
+      store.recover(id),
+      () => this.#world.coverage.add('rangeRecovered'),
+      askNext,
+    )
   }
 
   #execute(
