@@ -13,14 +13,14 @@ export const valueFileMutants: readonly Mutant[] = [
       { ...database, find: 'await this.#appender.sync()', replace: 'const synced = this.#appender.sync()' },
       { ...database, find: 'await batch.write(SYNC)', replace: 'await Promise.all([synced, batch.write(SYNC)])' },
     ],
-    seed: 106,
+    seed: 115,
   },
   {
     id: 'value-file-ignores-pins',
     bug: 'a value file is removed although a read view pins it',
     among: 'stores',
     edits: [{ ...inValues('value-files'), find: 'this.#pins.has(pin)', replace: 'false' }],
-    seed: 170,
+    seed: 123,
   },
   {
     id: 'value-file-retired-early',
@@ -42,6 +42,6 @@ export const valueFileMutants: readonly Mutant[] = [
         replace: 'values.find((one) => one.entry === entry).reference',
       },
     ],
-    seed: 126,
+    seed: 106,
   },
 ]
