@@ -354,10 +354,10 @@ describe('compression', () => {
     expect(await contentsOf(again)).toEqual(digests(documentsOf(keysOf(62))))
   })
 
-  test('a value that only begins compressibly is rewritten once', async () => {
+  test('a value that only looks compressible is rewritten once', async () => {
     const disks = newDisks()
     await using storage = await withRange(openInMemory(disks, NO_RECLAIMING))
-    await write(storage, [['key', valueFor('key', 60 * KIB).fill(0, 0, 4 * KIB)]])
+    await write(storage, [['key', valueFor('key', 60 * KIB).fill(0, 28 * KIB, 32 * KIB)]])
     await storage.compact()
     await storage.compact()
     expect([...disks.values.files].map(([file, { length }]) => [file, length])).toEqual([[2, 60 * KIB]])

@@ -2,6 +2,7 @@
 import { keyBytes, keyText } from '../data/key-text.ts'
 import type { EngineSlice } from '../engine.ts'
 import { PointReads, type PointSource } from '../point-reads.ts'
+import { isReference } from '../values/reference.ts'
 
 /** The first deletes of a batch are all measured. After that, one in SAMPLE_STRIDE stands for the others. */
 const SAMPLE_FIRST = 8
@@ -24,7 +25,7 @@ export class DeletedSpans {
   readonly #stored: PointSource<Uint8Array> | null
   readonly #reads = new PointReads(() => performance.now())
   /** The keys to measure, each with the number of deletes that it stands for. */
-  #samples = new Map<Uint8Array, number>()
+  #samples = new Map<Uint8Array, { readonly weight: number; readonly isDelete: boolean }>()
   readonly byPrefix = new Map<string, DeletedSpan>()
 
   /**
@@ -40,14 +41,15 @@ export class DeletedSpans {
   count(key: Uint8Array, ordinal: number): void {
     const text = keyText(key)
     this.add(text, text, key.length)
-    this.sample(key, ordinal)
+    this.sample(key, ordinal, true)
   }
 
-  /** Like `count`, for only the key's value, if it has one. */
-  sample(key: Uint8Array, ordinal: number): void {
+  /** Like `count`, for a key whose value is replaced by a reference. An earlier reference is an ordinary overwrite. */
+  sample(key: Uint8Array, ordinal: number, isDelete = false): void {
     if (!this.#stored) return
-    if (ordinal < SAMPLE_FIRST) this.#samples.set(Uint8Array.from(key), 1)
-    else if ((ordinal - SAMPLE_FIRST) % SAMPLE_STRIDE === 0) this.#samples.set(Uint8Array.from(key), SAMPLE_STRIDE)
+    if (ordinal < SAMPLE_FIRST) this.#samples.set(Uint8Array.from(key), { weight: 1, isDelete })
+    else if ((ordinal - SAMPLE_FIRST) % SAMPLE_STRIDE === 0)
+      this.#samples.set(Uint8Array.from(key), { weight: SAMPLE_STRIDE, isDelete })
   }
 
   /**
@@ -58,8 +60,10 @@ export class DeletedSpans {
     const samples = this.#samples
     if (samples.size === 0 || !this.#stored) return null
     this.#samples = new Map()
-    const add = (value: Uint8Array | undefined, key: Uint8Array): void =>
-      value && this.add(keyText(key), keyText(key), (samples.get(key) ?? 0) * value.length)
+    const add = (value: Uint8Array | undefined, key: Uint8Array): void => {
+      const { weight = 0, isDelete } = samples.get(key) ?? {}
+      if (value && (isDelete || !isReference(value))) this.add(keyText(key), keyText(key), weight * value.length)
+    }
     try {
       return this.#reads.each(this.#stored, [...samples.keys()], add)?.catch(() => {}) ?? null
     } catch {

@@ -19,9 +19,11 @@ export async function compressedShare(disk: ValueDisk, live: readonly LiveValue[
   const probed = live.filter((_, at) => at % stride === 0)
   let shares = 0
   for (const { reference } of probed) {
-    const start = Buffer.allocUnsafe(Math.min(reference.length, PROBED_BYTES))
-    const isNew = !reference.isFinal && (await disk.load(reference.file, reference.offset, start, 'scan'))
-    shares += isNew ? Math.min(1, zstdCompressSync(start, FASTEST).length / start.length) : 1
+    const middle = Buffer.allocUnsafe(Math.min(reference.length, PROBED_BYTES))
+    // The start of a media file or an archive can be padding.
+    const offset = reference.offset + ((reference.length - middle.length) >> 1)
+    const isNew = !reference.isFinal && (await disk.load(reference.file, offset, middle, 'scan'))
+    shares += isNew ? Math.min(1, zstdCompressSync(middle, FASTEST).length / middle.length) : 1
   }
   return shares < SHARE_MAX * probed.length ? shares / probed.length : 1
 }

@@ -8,8 +8,8 @@ import type { ValueFile, ValueFiles } from './value-files.ts'
 
 const STEP_KEYS = 256
 const STEP_BYTES = 4 * 1024 * 1024
-/** Compressing this much blocks the event loop for about 5 ms. */
-const COMPRESSED_AT_ONCE_BYTES = 1024 * 1024
+/** Compressing this much blocks the event loop for about a millisecond. */
+const COMPRESSED_AT_ONCE_BYTES = 256 * 1024
 
 export interface RewriteDeps {
   readonly files: ValueFiles
