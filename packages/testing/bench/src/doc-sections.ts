@@ -1,6 +1,7 @@
 /** The generated parts of README.md and the manual, rendered from the result files in bench/. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { type BulkResults, bulkTable } from './bulk/bulk-report.ts'
 import { elasticTable } from './capped/elastic-report.ts'
 import type { ElasticResults } from './capped/elastic-suite.ts'
 import { scaleTable } from './capped/scale-report.ts'
@@ -130,6 +131,15 @@ function section<T = Results>(
   return { file, render }
 }
 
+function bulkSection(file: string): Section {
+  const render = (): string => {
+    const { versions, megabytes, ...results } = read<BulkResults>(file)
+    const caption = `Measured with base-kv ${versions.ours} and etcd ${versions.etcd}, in one run with ${count(megabytes)} MB.`
+    return `${markdown(bulkTable(results))}\n\n${caption}`
+  }
+  return { file, render }
+}
+
 const resultSections: Readonly<Record<string, Section>> = {
   defaults: section<DefaultsResults>('defaults', (results) => [defaultsTable(results)]),
   throughput: section<Results>('latest', ({ points }) => [splitCostTable(points)], schedule),
@@ -145,6 +155,7 @@ const resultSections: Readonly<Record<string, Section>> = {
   growth: section('growth', growthTables),
   'growth-one-range': section('growth-one-range', growthTables),
   'fill-one': section('growth-fill-1', fillTables),
+  bulk: bulkSection('bulk'),
   disk: section<DiskResults>('disk', (results) => [diskRateTable(withoutBaseline(results))], diskMethod),
   'disk-details': section<DiskResults>('disk', (results) => diskDetailTables(withoutBaseline(results))),
   scale: section<ScaleResults>('scale', (results) => [scaleTable(results)], schedule),

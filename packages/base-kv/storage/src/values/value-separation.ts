@@ -14,7 +14,7 @@ import { ValueVerifier } from './value-verifier.ts'
 const LEVEL = 6
 const CHECK_MS = 1_000
 
-/** The measurements behind the first two are in docs/internals/performance.md. */
+/** docs/internals/performance.md has the measurement behind the first. */
 export const VALUE_FILE_SIZES: ValueFileSizes = {
   valueBytesMin: 4 * 1024,
   logBatchBytesMin: 64 * 1024,
