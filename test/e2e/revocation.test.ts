@@ -102,7 +102,9 @@ async function jwt(source: 'keysFile' | 'jwksUrl' = 'keysFile', seconds = 3_600)
 type Entrance = (credential: Credential) => Promise<() => boolean>
 
 const overGrpc: Entrance = async ({ tls, secret: token }) => {
-  const channel = openChannel(cluster.rpcAddress('n1'), { tls: { ca, ...tls }, ...(token && { token }) })
+  // Only the node may end the stream. By default, the channel drops a node that is silent for 2 s.
+  const options = { tls: { ca, ...tls }, stuckMs: 600_000, ...(token && { token }) }
+  const channel = openChannel(cluster.rpcAddress('n1'), options)
   let hasEnded = false
   channel.bidi('/basekv.v1.KV/Pipeline', { onMessage() {}, onEnd: () => (hasEnded = true) })
   resources.push(channel)
@@ -268,7 +270,7 @@ describe('with an intermediate CA that only the client has', () => {
 
 describe('afterwards', () => {
   test('the connections with valid credentials are still open', () => {
-    expect(bystanders.filter(({ hasEnded }) => hasEnded())).toEqual([])
+    expect(bystanders.filter(({ hasEnded }) => hasEnded()).map(({ name }) => name)).toEqual([])
   })
 
   test.each(['TLSv1.2', 'TLSv1.3'] as const)(
