@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, jest, test } from '@jest/globals'
 import { logIndex } from '@base-kv/base'
-import { openMemoryStorage } from '../src/index.ts'
 import { all, applied, bytes, deps, entry, point, R1, record } from './fixtures.ts'
 import {
   applyWrites,
@@ -266,11 +265,27 @@ describe('reclaiming', () => {
     expect(bytesBefore - bytesAfter).toBe(100 * KIB)
   })
 
-  test('a read view keeps the files that it may need, but not later ones', async () => {
+  test('a compaction waits for a short read that keeps its files', async () => {
     const disks = newDisks()
     await using storage = await withRange(openInMemory(disks, NO_RECLAIMING))
     await write(storage, putsOf(keysOf(16)))
+    await write(storage, deletesOf(keysOf(16)))
     const view = storage.data.range(R1).readView()
+    const left = storage.compact().then(() => disks.values.bytes)
+    await until(() => storage.values.files.isEmpty)
+    await sleep(50)
+    await view.close()
+    expect(await left).toBe(0)
+  })
+
+  test('a long read keeps the files that it may need, but not later ones', async () => {
+    const disks = newDisks()
+    let nowMs = 0
+    const clock = { ...deps.clock, monotonicMs: () => nowMs }
+    await using storage = await withRange(openInMemory(disks, NO_RECLAIMING, { clock }))
+    await write(storage, putsOf(keysOf(16)))
+    const view = storage.data.range(R1).readView()
+    nowMs = 10 * NO_RECLAIMING.reclaimCheckMs
     for (const version of ['a', 'b', 'c']) await write(storage, putsOf(keysOf(16), version))
     await storage.compact()
     expect([...disks.values.files.keys()]).toEqual([1, 4])
@@ -303,8 +318,7 @@ describe('reclaiming', () => {
     // The first pass looks up at least 320 keys, which earns a pause of as many milliseconds.
     let nowMs = 0
     const clock = { ...deps.clock, monotonicMs: () => nowMs }
-    const options = { cluster: 'test', onPoison() {}, valueFileSizes: SMALL_FILES, reclaimCheckMs: 1 }
-    await using storage = await disposable(openMemoryStorage(disks, options, { ...deps, clock }))
+    await using storage = await disposable(openInMemory(disks, {}, { clock }))
     await until(() => [...disks.log.current.keys()].filter((key) => key.startsWith('v')).length === 1)
     await sleep(50)
     await write(storage, deletesOf(keysOf(320)))
@@ -344,9 +358,11 @@ describe('compression', () => {
     await using again = await disposable(openInMemory(disks, NO_RECLAIMING))
     expect(await contentsOf(again)).toEqual(digests(puts))
     expect(again.data.range(R1).getStored('user', keyOf(0), true)).toMatchObject({ omittedBytes: 4 * KIB })
-    await using view = again.data.range(R1).readView()
-    await using scan = view.scan('user', { ...WHOLE, pageBytes: 16 * KIB })
-    expect(await scan.next()).toHaveLength(4)
+    {
+      await using view = again.data.range(R1).readView()
+      await using scan = view.scan('user', { ...WHOLE, pageBytes: 16 * KIB })
+      expect(await scan.next()).toHaveLength(4)
+    }
     await write(again, deletesOf(['noise1', 'noise2']))
     const { bytesAfter, bytesBefore } = await again.compact()
     expect(bytesBefore - bytesAfter).toBe(8 * KIB)

@@ -19,11 +19,11 @@ export const keysOf = (count: number): string[] => Array.from({ length: count },
 
 export const newDisks = () => ({ log: new MemoryDisk(), data: new MemoryDisk(), values: new MemoryValues() })
 
-export const openInMemory = (disks, options = {}): Promise<Storage> =>
+export const openInMemory = (disks, options = {}, ownDeps = {}): Promise<Storage> =>
   openMemoryStorage(
     disks,
     { cluster: 'test', onPoison() {}, valueFileSizes: SMALL_FILES, reclaimCheckMs: 1, ...options },
-    deps,
+    { ...deps, ...ownDeps },
   )
 
 export async function withRange(opening: Promise<Storage>, level = 6): Promise<Storage & AsyncDisposable> {

@@ -121,6 +121,14 @@ export class ValueFiles {
     this.#pins.delete(pin)
   }
 
+  isOpen(pin: Pin): boolean {
+    return this.#pins.has(pin)
+  }
+
+  get pinsOfRetired(): Pin[] {
+    return [...this.#retired.values()].flat()
+  }
+
   pinsOf({ id }: ValueFile): Pin[] {
     return [...this.#pins].filter(({ nextFile }) => id < nextFile)
   }
@@ -134,7 +142,7 @@ export class ValueFiles {
   /** Removes the retired files that no read view needs, or with `breaksPins` all of them. */
   async removeRetired(breaksPins: boolean): Promise<void> {
     for (const [file, pins] of this.#retired) {
-      if (!breaksPins && pins.some((pin) => this.#pins.has(pin))) continue
+      if (!breaksPins && pins.some((pin) => this.isOpen(pin))) continue
       for (const pin of pins) pin.isBroken = true
       this.#retired.delete(file)
       killPoint('values.retired')

@@ -9,7 +9,7 @@ import { bytesOf, leaveFile, liveSteps, type RewriteDeps } from './file-rewrite.
 import { LiveSamples } from './live-samples.ts'
 import type { IndexEntry } from './reverse-index.ts'
 import type { LiveValue, SeparatedDatabase } from './separated-database.ts'
-import type { ValueFile, ValueFiles } from './value-files.ts'
+import type { Pin, ValueFile, ValueFiles } from './value-files.ts'
 
 const MIB = 1024 * 1024
 /** The size of the files to that of their live values after compression, above which the emptiest ones are rewritten. */
@@ -24,6 +24,8 @@ const LOW_DISK_HASTE = 10
 const FILES_AT_ONCE = 8
 /** An active file is left alone until it has not been used for this many checks, since it would otherwise be replaced all the time. */
 const ACTIVE_CHECKS = 10
+/** How often a requested compaction checks whether the reads that keep its files have ended. */
+const READS_POLL_MS = 20
 /** Room that a step leaves for the writes of the databases. */
 const SPARE_BYTES = 4 * MIB
 
@@ -78,6 +80,7 @@ export class ValueReclaimer {
 
   /**
    * Rewrites every file that has garbage and has held a value of these slices, after earlier requests.
+   * The files are gone when this resolves, unless a long read keeps them.
    * @returns the size of the files that have held such a value
    * @throws KvError NoSpace, Corrupt, TryLater
    */
@@ -146,7 +149,11 @@ export class ValueReclaimer {
     const { checkMs } = this.#options
     const nowMs = clock.monotonicMs()
     if (nowMs - file.usedMs < checkMs * (file.isActive && !space.newest.low ? ACTIVE_CHECKS : 1)) return false
-    return this.#breaksPins || files.pinsOf(file).every(({ sinceMs }) => nowMs - sinceMs < ACTIVE_CHECKS * checkMs)
+    return this.#breaksPins || files.pinsOf(file).every((pin) => this.#isShort(pin))
+  }
+
+  #isShort({ sinceMs }: Pin): boolean {
+    return this.#deps.clock.monotonicMs() - sinceMs < ACTIVE_CHECKS * this.#options.checkMs
   }
 
   async #survey(files: readonly ValueFile[]): Promise<Surveyed[]> {
@@ -184,6 +191,10 @@ export class ValueReclaimer {
       sizes.bytesAfter += garbageShare(surveyed) < GARBAGE_SHARE_MIN ? bytes : await this.#rewrite(surveyed, timer)
       onStep(bytes)
     }
+    // Even an idle store has reads of its own, such as those that measure a range after a delete.
+    const pins = files.pinsOfRetired
+    while (!this.#breaksPins && pins.some((pin) => files.isOpen(pin) && this.#isShort(pin)))
+      await timer.sleep(READS_POLL_MS)
     await this.#removeRetired()
     return sizes
   }
