@@ -219,8 +219,12 @@ describe('reclaiming', () => {
 
   test('a fill is not rewritten, and the log forgets its compacted entries', async () => {
     const disks = newDisks()
-    await using storage = await withRange(openInMemory(disks))
+    // No time passes during the fill, because a write that takes ten checks would look like garbage.
+    let nowMs = 0
+    const clock = { ...deps.clock, monotonicMs: () => nowMs }
+    await using storage = await withRange(openInMemory(disks, {}, { clock }))
     await write(storage, putsOf(keysOf(96)))
+    nowMs = 1_000
     await until(() => [...disks.log.current.keys()].filter((key) => key.startsWith('v')).length === 1)
     expect([...disks.values.files.keys()]).toEqual([1, 2, 3, 4, 5, 6])
   })
