@@ -1,4 +1,4 @@
-/** Limits that are checked before any part of a message is stored. docs/mqtt.md lists them. */
+/** Limits that are checked before any part of a message is stored. docs/limits.md#mqtt lists them. */
 import { KvError, limits } from '@base-kv/base'
 import { checkTopic, passingTopicLimits } from '@base-kv/topics'
 import type { LivePacket, Packet } from './packet.ts'
