@@ -1,4 +1,7 @@
-/** The numbered statements of MQTT 3.1.1 that bind a server. docs/internals/mqtt.md#conformance lists the exceptions. */
+/**
+ * The numbered statements of MQTT 3.1.1 that bind a server.
+ * docs/internals/mqtt.md#conformance lists the exceptions.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect } from '@jest/globals'
 import { KvError } from '@base-kv/base'
