@@ -186,6 +186,25 @@ test.each([false, true])('a list is paged across ranges (reverse: %s)', async (r
   ).toHaveLength(9)
 })
 
+test.each([
+  [0, 10],
+  [255, 10],
+  [256, 10],
+  [257, 10],
+  [5, 100_000],
+])('a page has all %i keys with values of %i bytes, however many reads that takes', async (count, bytes) => {
+  const prefix = `page/${count}/`
+  const keys = Array.from({ length: count }, (_, at) => `${prefix}${1000 + at}`)
+  await Promise.all(keys.map((key) => cluster.kv.put(key, 'x'.repeat(bytes))))
+  const list = async (query: string) => {
+    const { items, cursor } = (await call('GET', `/kv?prefix=${prefix}&${query}`)).json
+    return [items.map(({ key }) => key), cursor !== null]
+  }
+  expect(await list('')).toEqual([keys, false])
+  expect(await list(`reverse&limit=${Math.max(1, count)}`)).toEqual([keys.toReversed(), false])
+  expect(await list(`limit=${Math.max(1, count - 1)}`)).toEqual([keys.slice(0, -1), count > 0])
+})
+
 test('a delimiter groups keys into folders, across ranges and in a snapshot', async () => {
   const keys = ['tree/', 'tree/a/1', 'tree/a/2/x', 'tree/a0', 'tree/b/1', 'tree/c']
   await cluster.kv.batch(keys.map((key) => ({ put: { key, value: 'four' } })))

@@ -40,7 +40,7 @@ export const pageOfSnapshot = (client: SnapshotClient, id: string, request: Page
   collect(snapshotCalls(client).pages(id, checkScan(rangeOf(request))), request.limit)
 
 /**
- * The page shows one instant, unless it is stale or a node has no snapshots.
+ * The page shows one instant, unless it is stale.
  * @throws KvError
  */
 export async function readPage(
@@ -53,12 +53,14 @@ export async function readPage(
   const start = span.start ?? new Uint8Array()
   const isEmpty = span.end !== null && compareKeys(start, span.end) >= 0
   if (isEmpty || (consistency !== 'linearizable' && consistency !== 'lease')) return plain()
-  // A first read finds where the page ends, so that the snapshot neither pauses nor needs the ranges after it.
+  const calls = snapshotCalls(client)
+  const items = await calls.scanInOneRead(checkScan(rangeOf(request)), consistency)
+  if (items) return collect([items], request.limit)
+  // A plain scan finds where the page ends, so that the snapshot neither pauses nor needs the ranges after it.
   const first = client.boundaryOf(reverse ? lastKeyBefore(span.end) : start)
   const probe = first && covers(first, span) ? null : await plain()
   const last = probe?.last ?? null
   const needed = !last ? span : reverse ? { ...span, start: last } : { ...span, end: keyAfter(last) }
-  const calls = snapshotCalls(client)
   let id: string | undefined
   try {
     id = await calls.open(needed, PAGE_AGE_MAX_MS)
@@ -72,7 +74,9 @@ export async function readPage(
   }
 }
 
-async function collect(pages: AsyncIterable<readonly KeyValue[]>, limit: number): Promise<KeyPage> {
+type Pages = AsyncIterable<readonly KeyValue[]> | Iterable<readonly KeyValue[]>
+
+async function collect(pages: Pages, limit: number): Promise<KeyPage> {
   const items: KeyValue[] = []
   let bytes = 0
   for await (const page of pages) {

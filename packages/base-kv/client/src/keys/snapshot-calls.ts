@@ -2,7 +2,7 @@
 import { type Boundary, keyAfter, KvError, toKvError } from '@base-kv/base'
 import { v1 } from '@base-kv/protocol'
 import { abortable, cancelled } from '../abort.ts'
-import type { CallOptions } from '../options.ts'
+import type { CallOptions, Consistency } from '../options.ts'
 import type { Router } from '../routing/router.ts'
 import { type KeyValue, type PageOptions, pipelinedPage, type Scan, scanPages, toKeyValue } from './scan.ts'
 
@@ -13,6 +13,8 @@ export interface SnapshotCallsDeps {
 
 /** Aborted opens go on at the nodes. With this many, a client starts no other, so that they cannot pile up. */
 const ABANDONED_MAX = 8
+/** Bounds the work that is wasted if one read is not enough. */
+const ONE_READ_KEYS_MAX = 256
 const abandonedOpens = new WeakMap<Router, Set<Promise<unknown>>>()
 
 export class SnapshotCalls {
@@ -42,6 +44,19 @@ export class SnapshotCalls {
     while (abandoned.size >= ABANDONED_MAX) await abortable(Promise.race(abandoned), signal)
     if (signal?.aborted) throw cancelled(signal)
     return v1.SnapshotId.decode(await this.#call('OpenSnapshot', request, span.start, options, abandon)).id
+  }
+
+  /**
+   * A single read shows one instant by itself, and costs far less than a snapshot.
+   * @returns null if the scan needs further reads
+   * @throws KvError
+   */
+  async scanInOneRead(scan: Scan, consistency: Consistency): Promise<KeyValue[] | null> {
+    const { router, timeoutMs } = this.#deps
+    const first = { ...scan, limit: Math.min(scan.limit, ONE_READ_KEYS_MAX) }
+    const { items, next, isLast } = await pipelinedPage(router, first, { consistency, timeoutMs, signal: undefined })
+    const isComplete = isLast || items.length === scan.limit || (items.length === 0 && !next)
+    return isComplete ? items.map(toKeyValue) : null
   }
 
   pages(id: string, scan: Scan, options: CallOptions = {}): AsyncGenerator<KeyValue[], void, undefined> {
