@@ -17,8 +17,6 @@ const LEASES_AT_ONCE = 512
 /** A follower's entries are normally gone by then. The time is rounded, so that few reads find the rest. */
 const TIDY_AFTER_MS = 50_000
 const TIDY_ROUNDING_MS = 10_000
-/** A write is this far in the future only if a clock was ahead while too few voters answered to outvote it. */
-const POSTDATED_MS = 2_000
 
 export interface SweeperDeps {
   readonly clock: Clock
@@ -38,8 +36,6 @@ export class Sweeper {
   readonly #running = new Map<string, Stretch>()
   /** Invariant: the agenda has every entry with a long TTL and an earlier deadline than this wall-clock time. */
   #longFromMs = 0
-  /** The first and last entry with a long TTL that was written at a time which has not come yet. Their ages end them. */
-  #postdated: { first: string; last: string } | null = null
   #isStopped = false
   /** The largest lag in each of the last two periods. An overdue key that stays is examined in every period. */
   #lags: { readonly untilMs: number; lagMs: number }[] = []
@@ -79,14 +75,8 @@ export class Sweeper {
 
   /** Takes a new entry with a TTL; see `ExpiryIndex.onAdded`. */
   added({ lane, position, ttlMs, deadlineMs }: ExpiryEntry, isNew: boolean): void {
-    if (lane === Lane.longTtl) {
-      this.#longFromMs = Math.min(this.#longFromMs, deadlineMs)
-      if (deadlineMs - ttlMs <= this.#deps.deadlines.likelyWallMs + POSTDATED_MS) return
-      const postdated = (this.#postdated ??= { first: position, last: position })
-      if (position < postdated.first) postdated.first = position
-      if (position > postdated.last) postdated.last = position
-    }
-    this.#plan(lane, position, position, isNew ? 'due' : 'again', isNew ? ttlMs : 0)
+    if (lane === Lane.longTtl) this.#longFromMs = Math.min(this.#longFromMs, deadlineMs)
+    else this.#plan(lane, position, position, isNew ? 'due' : 'again', isNew ? ttlMs : 0)
   }
 
   leaseEnded(lane: string): void {
@@ -94,10 +84,9 @@ export class Sweeper {
     this.#start()
   }
 
-  /** Examines all entries with a short TTL and the overdue or postdated ones with a long TTL, because their ranges or ages have changed. */
+  /** Examines all entries with a short TTL and the overdue ones with a long TTL, because their ranges or ages have changed. */
   examineAgain(): void {
     this.#plan(Lane.shortTtl, Lane.shortTtl, laneEnd(Lane.shortTtl), 'again', 0)
-    if (this.#postdated) this.#plan(Lane.longTtl, this.#postdated.first, this.#postdated.last, 'again', 0)
     this.#longFromMs = 0
   }
 
