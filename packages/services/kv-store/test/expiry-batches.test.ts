@@ -1,7 +1,9 @@
 /** How many expired keys one command deletes, on simulated nodes. */
-import { expect } from '@jest/globals'
+import { expect, jest } from '@jest/globals'
+import { v1 } from '@base-kv/protocol'
 import { noBalancers, sleep, startNodes, test } from '@base-kv/sim/nodes'
 import { until } from '@base-kv/test-kit'
+import { Expirer } from '../src/expiry/expirer.ts'
 
 /** The number of log entries that delete these keys after their lease has ended. */
 async function entriesToExpire(keys: number, valueBytes: number): Promise<number> {
@@ -22,4 +24,20 @@ test('small values expire 128 at a time', async () => {
 
 test('large values expire a few megabytes at a time', async () => {
   expect(await entriesToExpire(24, 1_000_000)).toBe(5)
+})
+
+test('readers that find the same overdue keys share their deletes', async () => {
+  const { client, nodes } = await startNodes(3, { settings: noBalancers, latencyMs: 20 })
+  await until('the range is upgraded', () => nodes.every(({ range }) => range.level >= 4))
+  const keys = Array.from({ length: 1_024 }, (_, at) => `key/${at}`)
+  await client.batch(keys.map((key) => ({ put: { key, value: '', ttlMs: 5_000 } })))
+  const ended = sleep(5_000)
+  const sent = jest.spyOn(v1.RemoveRequest, 'encode')
+  const behind = jest.spyOn(Expirer.prototype, 'isBehind', 'get').mockReturnValue(true)
+  await ended
+  const counts = await Promise.all(Array.from({ length: 8 }, () => client.count({ prefix: 'key/' })))
+  const deletes = sent.mock.calls.flatMap(([{ keys: named }]) => named)
+  for (const spy of [sent, behind]) spy.mockRestore()
+  expect(counts).toEqual(Array(8).fill(0))
+  expect(deletes).toHaveLength(keys.length)
 })

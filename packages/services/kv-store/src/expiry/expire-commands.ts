@@ -14,6 +14,8 @@ const AWAITED_MAX = 256
 export class ExpireCommands {
   readonly #caller: Caller
   readonly #awaited = new Set<string>()
+  /** The commands in flight, by key. The sweeper and any number of readers may find the same overdue key. */
+  readonly #sent = new Map<string, { readonly version: number; readonly command: Promise<unknown> }>()
 
   constructor(caller: Caller) {
     this.#caller = caller
@@ -43,10 +45,25 @@ export class ExpireCommands {
       let bytes = 0
       const last = entries.findIndex(({ valueBytes }) => (bytes += valueBytes) >= BYTES_AT_ONCE)
       const round = entries.splice(0, last < 0 ? entries.length : last + 1)
-      const commands: Promise<unknown>[] = []
-      while (round.length > 0) commands.push(this.#send(round.splice(0, KEYS_PER_COMMAND)))
-      await Promise.all(commands)
+      await this.#deleteOnce(round)
     }
+  }
+
+  async #deleteOnce(entries: readonly ExpiryEntry[]): Promise<void> {
+    const commands = new Set<Promise<unknown>>()
+    const unsent: ExpiryEntry[] = []
+    for (const entry of entries) {
+      const sent = this.#sent.get(entry.key)
+      if (sent?.version === entry.version) commands.add(sent.command)
+      else unsent.push(entry)
+    }
+    while (unsent.length > 0) {
+      const some = unsent.splice(0, KEYS_PER_COMMAND)
+      const command = this.#send(some).finally(() => some.forEach(({ key }) => this.#sent.delete(key)))
+      for (const { key, version } of some) this.#sent.set(key, { version, command })
+      commands.add(command)
+    }
+    await Promise.all(commands)
   }
 
   #send(entries: readonly ExpiryEntry[]): Promise<unknown> {
