@@ -53,19 +53,23 @@ async function each(total: number, width: number, work: (at: number) => Promise<
 
 type Lifetime = NonNullable<Parameters<SnapshotClient['put']>[2]>
 
-const putKeys = (
+/** @returns when all their TTLs have ended. A TTL starts when its put is applied, and not when it is sent. */
+async function putKeys(
   client: SnapshotClient,
   prefix: string,
   keys: number,
   lifetime: () => Pick<Lifetime, 'ttlMs' | 'lease'>,
-): Promise<void> =>
-  each(keys / BATCH_KEYS, 4, (batch) =>
-    client.batch(
-      Array.from({ length: BATCH_KEYS }, (_, at) => ({
-        put: { key: `${prefix}${batch}/${at}`, value: '1', ...lifetime() },
-      })),
-    ),
-  )
+): Promise<number> {
+  let endMs = 0
+  await each(keys / BATCH_KEYS, 4, async (batch) => {
+    const own = lifetime()
+    await client.batch(
+      Array.from({ length: BATCH_KEYS }, (_, at) => ({ put: { key: `${prefix}${batch}/${at}`, value: '1', ...own } })),
+    )
+    endMs = Math.max(endMs, performance.now() + (own.ttlMs ?? 0))
+  })
+  return endMs
+}
 
 async function cpuOf({ nodes }: OurSystem, work: () => Promise<unknown>): Promise<number> {
   const total = (): number => sum(nodes.map(({ pid }) => cpuSeconds(pid)))
@@ -104,14 +108,16 @@ async function lockDelayMs(client: SnapshotClient, name: string, meanwhile?: () 
 /** All keys and a lock end at the same moment. */
 async function measureBurst(client: SnapshotClient): Promise<ExpiryResults['burst'] & { readonly lockMs: number }> {
   const endMs = performance.now() + 30_000
-  await putKeys(client, 'burst/', BURST_KEYS, () => ({ ttlMs: Math.round(endMs - performance.now()) }))
+  const lastEndMs = await putKeys(client, 'burst/', BURST_KEYS, () => ({
+    ttlMs: Math.round(endMs - performance.now()),
+  }))
   const untilLockMs = endMs - LOCK_TTL_MS - performance.now()
   if (untilLockMs < 0) throw new KvError('DeadlineExceeded', 'the keys of the burst were not written in time')
   await sleep(untilLockMs + 200)
   const lock = lockDelayMs(client, 'locks/burst')
-  await sleep(endMs + 1_000 - performance.now())
+  await sleep(lastEndMs + 1_000 - performance.now())
   const counted = await client.count({ prefix: 'burst/' })
-  return { counted, countMs: performance.now() - endMs - 1_000, lockMs: await lock }
+  return { counted, countMs: performance.now() - lastEndMs - 1_000, lockMs: await lock }
 }
 
 async function restartLeader(system: OurSystem): Promise<void> {
