@@ -17,6 +17,9 @@ class Loop {
   othersShare = 0
   /** The real cost of a snapshot, unknown to the throttle. */
   msPerMib = 7
+  /** Work that a snapshot leaves for later, such as a flush: 8 ms in each of the next pauses. */
+  deferredPauses = 0
+  #deferred = 0
   readonly #due: { readonly atMs: number; readonly run: () => void }[] = []
   readonly pace: SnapshotPace
 
@@ -45,6 +48,7 @@ class Loop {
       while (this.nowMs < endMs) {
         await (isUrgent === 'scan' ? this.pace.takeForScan(CHUNK) : this.pace.take(CHUNK, isUrgent))
         bytes += CHUNK
+        this.#deferred = this.deferredPauses
         const costMs = (CHUNK / MIB) * this.msPerMib
         this.busyMs += costMs
         this.#pass(costMs)
@@ -59,6 +63,7 @@ class Loop {
       if (!next) continue
       this.#due.splice(this.#due.indexOf(next), 1)
       if (next.atMs > this.nowMs) this.#pass(next.atMs - this.nowMs)
+      if (this.#deferred-- > 0) this.busyMs += 8
       next.run()
     }
     await all
@@ -83,6 +88,14 @@ describe('the pace of snapshots', () => {
     expect(bytesPerSecond).toBeLessThan(129 * MIB)
     expect(bytesPerSecond).toBeGreaterThan(115 * MIB)
     expect(await new Loop({ bytesPerSecondMax: 10 * MIB }).send(10_000)).toBeLessThan(10.5 * MIB)
+  })
+
+  test('their own deferred work is not taken for foreground load', async () => {
+    const loop = new Loop()
+    loop.msPerMib = 1
+    // The wait before the samples, and two of the three samples.
+    loop.deferredPauses = 3
+    expect(await loop.send(10_000)).toBeGreaterThan(100 * MIB)
   })
 
   test('under heavy load they get a fifth of the loop, whatever their number and cost', async () => {

@@ -10,7 +10,7 @@
  *
  * Foreground load cannot be measured during a transfer, because a chunk's cost varies severalfold with the machine and
  * the size of the pairs. So snapshots pause briefly every `passMs` while the loop's CPU time is sampled. A sample can
- * hit a gap in the load or a garbage collection, so one that changes the share is soon repeated.
+ * hit a gap in the load, so one that changes the share is soon repeated.
  */
 import { type Clock, sleep, type Timers } from '@base-kv/base'
 
@@ -21,7 +21,7 @@ const CREDIT_MS = 25
 const SMALL_BYTES = MIB
 /** Delay before sampling, so that the chunks already admitted are processed. */
 const SETTLE_MS = 15
-/** The median of this many samples is used, in case one includes a garbage collection. */
+/** The lowest of this many samples is used. The others often include a flush or garbage collection that the copy has caused. */
 const SAMPLES = 3
 const SAMPLE_MS = 25
 /** Event-loop utilisation of an otherwise idle node that is receiving a snapshot. */
@@ -134,7 +134,7 @@ export class SnapshotPace {
       const after = this.#now()
       shares.push((after.usedMs - before.usedMs) / (after.atMs - before.atMs))
     }
-    const foreground = shares.toSorted((a, b) => a - b)[SAMPLES >> 1] ?? 1
+    const foreground = Math.min(...shares)
     const { passMs, passMsAfterNews } = this.#options
     const floor = Math.min(this.#floors.usual, this.#floors.scan)
     const share = Math.min(1, Math.max(0, 1 - BACKOFF_SLOPE * (foreground - BASELINE_SHARE)))
