@@ -125,7 +125,7 @@ export interface RangeStatistics {
   readonly [mean: `${'reads' | 'writes'}.${number}s`]: number
 }
 
-/** What one call adds to `calls.load`, in units of load. docs/internals/performance.md has the measurements. */
+/** What one call adds to `calls.load`, in units of load. docs/internals/performance.md says how to measure it. */
 export const CALL_LOAD = { grpc: 6, http: 10 } as const
 
 export interface StoreStatistics {

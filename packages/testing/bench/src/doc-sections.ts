@@ -2,29 +2,16 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type BulkResults, bulkTable } from './bulk/bulk-report.ts'
-import { elasticTable } from './capped/elastic-report.ts'
-import type { ElasticResults } from './capped/elastic-suite.ts'
-import { scaleTable } from './capped/scale-report.ts'
-import type { ScaleResults } from './capped/scale-suite.ts'
-import { type DataResults, dataTable } from './data/comparisons.ts'
 import { type DefaultsResults, defaultsTable } from './defaults-suite.ts'
-import { diskDetailTables, diskRateTable, diskSetting } from './disk/disk-report.ts'
+import { diskRateTable, diskSetting } from './disk/disk-report.ts'
 import type { DiskResults } from './disk/disk-suite.ts'
 import { type DistanceResults, distanceTable } from './distance/distance-suite.ts'
 import { type ExpiryResults, expiryTable } from './expiry-suite.ts'
 import { type FailoverResults, failoverTable } from './failover-suite.ts'
 import { type FillResults, fillTable } from './fill-suite.ts'
-import { fleetTable } from './fleet/fleet-report.ts'
-import type { FleetResults } from './fleet/fleet-suite.ts'
-import { growthTables } from './growth-suite.ts'
 import { type MqttResults, mqttTables } from './mqtt/mqtt-suite.ts'
-import { count, latencyTable, mb, ms, percent, splitCostTable, type Table, withoutTargets } from './report.ts'
+import { count, mb, ms, percent, splitCostTable, type Table } from './report.ts'
 import type { Results } from './results.ts'
-import { type BackupResults, backupTables } from './run-backup-bench.ts'
-import { type BalanceResults, balanceTables } from './run-balance-bench.ts'
-import type { OverloadResults } from './run-overload-bench.ts'
-import { shardingMemoryTable, shardingTable, transactionTable } from './sharding-report.ts'
-import type { ShardingResults } from './sharding-suite.ts'
 import { CLONE } from './suite-run.ts'
 
 const read = <T = Results>(name: string): T => JSON.parse(readFileSync(join(CLONE, `bench/${name}.json`), 'utf8')) as T
@@ -68,39 +55,10 @@ function memoryTable({ rest, memoryUnderLoad }: Results): Table {
   ]
 }
 
-function catchUpTable({ snapshot }: Results): Table {
-  if (!snapshot) return []
-  // The catch-up has no ratio: its baseline is measured afterwards, on a larger database.
-  return [
-    ['Transfer', 'Speed', 'Put rate meanwhile'],
-    ['Snapshot, idle cluster', `${mb(snapshot.pullBytesPerSecond)}/s`, '-'],
-    [
-      'Snapshot, under load',
-      `${mb(snapshot.loadedPullBytesPerSecond)}/s`,
-      `${(snapshot.putsMeanwhile / snapshot.putsWithout).toFixed(2)}×`,
-    ],
-    ...(snapshot.repair ? [snapshot.repair] : []).map((repair) => [
-      'Snapshot for a repair, under load',
-      `${mb(repair.loadedPullBytesPerSecond)}/s`,
-      `${(repair.putsMeanwhile / repair.putsWithout).toFixed(2)}×`,
-    ]),
-    [`${count(snapshot.missedWrites)} missed writes, under load`, `${snapshot.catchUpSeconds.toFixed(1)} s`, '-'],
-  ]
-}
-
-/** If backpressure made rejections unnecessary, the rows about them measure nothing and are left out. */
-function overloadTable({ steps, verdicts }: OverloadResults): Table {
-  const hasRejections = steps.some(({ refused }) => Object.keys(refused).length > 0)
-  const shown = verdicts.filter(({ what }) => hasRejections || !what.includes('rejection'))
-  return [['Under overload', 'Measured'], ...shown.map(({ what, found }) => [what, found])]
-}
-
 /** The manual describes only the current release. The rows of another one have its version after the name. */
 const fillTables = ({ rows }: FillResults): Table[] => [
   fillTable({ rows: rows.filter(({ system }) => !system.startsWith('base-kv ')) }),
 ]
-
-const comparisonTables = (results: DataResults): Table[] => [withoutTargets(dataTable(results))]
 
 /** The manual describes only the current release. */
 const withoutBaseline = (results: DiskResults): DiskResults => ({
@@ -143,36 +101,18 @@ function bulkSection(file: string): Section {
 const resultSections: Readonly<Record<string, Section>> = {
   defaults: section<DefaultsResults>('defaults', (results) => [defaultsTable(results)]),
   throughput: section<Results>('latest', ({ points }) => [splitCostTable(points)], schedule),
-  latency: section('latest', ({ points }) => [latencyTable(points)]),
   memory: section('latest', (results) => [memoryTable(results)]),
   failover: section<FailoverResults>('failover', (results) => [failoverTable(results)]),
   distance: section<DistanceResults>('distance', (results) => [distanceTable(results)]),
-  sharding: section<ShardingResults>(
-    'sharding',
-    (results) => [shardingTable, transactionTable, shardingMemoryTable].map((table) => table(results)),
-    schedule,
-  ),
-  growth: section('growth', growthTables),
-  'growth-one-range': section('growth-one-range', growthTables),
   'fill-one': section('growth-fill-1', fillTables),
   bulk: bulkSection('bulk'),
   disk: section<DiskResults>('disk', (results) => [diskRateTable(withoutBaseline(results))], diskMethod),
-  'disk-details': section<DiskResults>('disk', (results) => diskDetailTables(withoutBaseline(results))),
-  scale: section<ScaleResults>('scale', (results) => [scaleTable(results)], schedule),
-  elastic: section<ElasticResults>('elastic', (results) => [elasticTable(results)]),
-  data: section('data', comparisonTables),
-  transactions: section('transactions', comparisonTables),
   expiry: section<ExpiryResults>('expiry', (results) => [expiryTable(results)]),
-  overload: section<OverloadResults>('overload', (results) => [overloadTable(results)]),
-  'catch-up': section('snapshot', (results) => [catchUpTable(results)]),
-  backup: section<BackupResults>('backup', (results) => backupTables(results).map(withoutTargets)),
-  balance: section<BalanceResults>('balance', (results) => balanceTables(results).map(withoutTargets)),
   // The effects of MQTT 5 and of idle clients are smaller than the machine's noise, so their comparisons are left out.
   // So is the comparison with another release, because the manual describes only this one.
   mqtt: section<MqttResults>('mqtt', ({ mqtt5: _mqtt5, idle: _idle, baseline: _baseline, ...results }) =>
     mqttTables(results),
   ),
-  fleet: section<FleetResults>('fleet', ({ phases }) => [fleetTable(phases)]),
 }
 
 export const sections: Readonly<Record<string, () => string>> = {

@@ -216,9 +216,6 @@ export function verdictText(verdict: Verdict | null): string {
   return verdict === null ? '' : `target ${verdict.target}: ${verdict.reached ? 'reached' : 'MISSED'}`
 }
 
-/** Drops a table's last column, which must hold the project's targets. The documentation publishes only measurements. */
-export const withoutTargets = (table: Table): Table => table.map((row) => row.slice(0, -1))
-
 /** Aligns the first column left and the others right. */
 export function columns(rows: Table): string[] {
   const widths = (rows[0] ?? []).map((_, at) => Math.max(...rows.map((row) => row[at]?.length ?? 0)))

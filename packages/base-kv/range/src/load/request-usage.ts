@@ -3,7 +3,7 @@ import { type Boundary, compareKeys } from '@base-kv/base'
 import type { Key } from '@base-kv/storage'
 
 /**
- * CPU time on a busy leader, relative to a get of a small value. docs/internals/performance.md has the measurements.
+ * CPU time on a busy leader, relative to a get of a small value. docs/internals/performance.md says how to measure it.
  * Log entries and read confirmations have no weight: a busier node shares each among more requests.
  */
 const COST = { request: 0.4, scan: 7, keyRead: 0.5, keyWritten: 0.55, byteRead: 1 / 1_500, byteWritten: 1 / 540 }
