@@ -291,22 +291,44 @@ describe('reclaiming', () => {
     const view = storage.data.range(R1).readView()
     nowMs = 10 * NO_RECLAIMING.reclaimCheckMs
     for (const version of ['a', 'b', 'c']) await write(storage, putsOf(keysOf(16), version))
-    await storage.compact()
+    const { bytesBefore, bytesAfter } = await storage.compact()
     expect([...disks.values.files.keys()]).toEqual([1, 4])
+    expect(bytesBefore - bytesAfter).toBe(2 * 64 * KIB)
     expect(digests(await all(view.scan('user', WHOLE)))).toEqual(digests(putsOf(keysOf(16))))
     await view.close()
     await storage.compact()
     expect([...disks.values.files.keys()]).toEqual([4])
   })
 
-  test('on a nearly full disk, a long read fails instead of keeping a file, and a rewrite waits for room', async () => {
+  test('overlapping long reads do not stop the reclaiming', async () => {
+    const disks = newDisks()
+    let nowMs = 0
+    const clock = { ...deps.clock, monotonicMs: () => nowMs }
+    await using storage = await withRange(openInMemory(disks, {}, { clock }))
+    await write(storage, putsOf(keysOf(16)))
+    let view = storage.data.range(R1).readView()
+    for (let round = 0; round < 5; round++) {
+      await write(storage, putsOf(keysOf(16), String(round)))
+      const next = storage.data.range(R1).readView()
+      nowMs += 1_000
+      await view.close()
+      view = next
+      await until(() => ((nowMs += 1_000), !storage.values.files.find(round + 1)))
+    }
+    expect(disks.values.bytes).toBeLessThanOrEqual(3 * 64 * KIB)
+    await view.close()
+  })
+
+  test('on a low disk, a long read fails instead of keeping a file, and a rewrite waits for room', async () => {
     const disks = newDisks()
     await using storage = await withRange(openInMemory(disks))
     await write(storage, putsOf(keysOf(32)))
     await using view = storage.data.range(R1).readView()
-    Object.assign(storage.space, { freeBytes: KIB, low: true })
-    await write(storage, deletesOf(keysOf(24)))
+    Object.assign(storage.space, { freeBytes: 5 * KIB ** 3, low: true })
+    await write(storage, deletesOf(keysOf(16)))
     await until(() => !disks.values.files.has(1))
+    Object.assign(storage.space, { freeBytes: KIB })
+    await write(storage, deletesOf(keysOf(24)))
     expect(() => view.get('user', keyOf(0))).toThrow(expect.objectContaining({ code: 'TryLater' }))
     await expect(storage.compact()).rejects.toMatchObject({ code: 'NoSpace' })
     Object.assign(storage.space, { freeBytes: 8 * KIB * KIB })

@@ -125,8 +125,9 @@ export class ValueFiles {
     return this.#pins.has(pin)
   }
 
-  get pinsOfRetired(): Pin[] {
-    return [...this.#retired.values()].flat()
+  /** The open read views for which a retired file is still on the disk. */
+  keptBy(file: ValueFile): Pin[] {
+    return this.#retired.get(file)?.filter((pin) => this.isOpen(pin)) ?? []
   }
 
   pinsOf({ id }: ValueFile): Pin[] {
@@ -139,10 +140,10 @@ export class ValueFiles {
     this.#retired.set(file, this.pinsOf(file))
   }
 
-  /** Removes the retired files that no read view needs, or with `breaksPins` all of them. */
-  async removeRetired(breaksPins: boolean): Promise<void> {
+  /** Removes the retired files, except those that an open read view needs and `mayKeep`. */
+  async removeRetired(mayKeep: (pin: Pin) => boolean): Promise<void> {
     for (const [file, pins] of this.#retired) {
-      if (!breaksPins && pins.some((pin) => this.isOpen(pin))) continue
+      if (this.keptBy(file).some(mayKeep)) continue
       for (const pin of pins) pin.isBroken = true
       this.#retired.delete(file)
       killPoint('values.retired')

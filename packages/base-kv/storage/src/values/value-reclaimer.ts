@@ -31,8 +31,6 @@ const SPARE_BYTES = 4 * MIB
 
 export interface ValueReclaimerOptions {
   readonly checkMs: number
-  /** Below this free space, read views no longer keep files. */
-  readonly diskFreeBytesMin: number
 }
 
 export interface ValueReclaimerDeps extends StorageDeps {
@@ -143,13 +141,10 @@ export class ValueReclaimer {
     return ready.length === all.length
   }
 
-  /** A file that a long read keeps is not worth a rewrite, which would only take more space. */
   #isReady(file: ValueFile): boolean {
-    const { files, clock, space } = this.#deps
-    const { checkMs } = this.#options
-    const nowMs = clock.monotonicMs()
-    if (nowMs - file.usedMs < checkMs * (file.isActive && !space.newest.low ? ACTIVE_CHECKS : 1)) return false
-    return this.#breaksPins || files.pinsOf(file).every((pin) => this.#isShort(pin))
+    const { clock, space } = this.#deps
+    const checks = file.isActive && !space.newest.low ? ACTIVE_CHECKS : 1
+    return clock.monotonicMs() - file.usedMs >= checks * this.#options.checkMs
   }
 
   #isShort({ sinceMs }: Pin): boolean {
@@ -179,6 +174,7 @@ export class ValueReclaimer {
     const liveAmong = async (database: SeparatedDatabase, entries: readonly IndexEntry[]): Promise<LiveValue[]> =>
       (await Array.fromAsync(liveSteps(database, entries, () => timer.sleep(0)))).flat()
     const sizes = { bytesBefore: 0, bytesAfter: 0 }
+    const examined: ValueFile[] = []
     for (const file of files.all) {
       timer.throwIfStopped()
       const { entries } = await databases.data.index.read(file.id)
@@ -189,13 +185,14 @@ export class ValueReclaimer {
       const { bytes } = file
       sizes.bytesBefore += bytes
       sizes.bytesAfter += garbageShare(surveyed) < GARBAGE_SHARE_MIN ? bytes : await this.#rewrite(surveyed, timer)
+      examined.push(file)
       onStep(bytes)
     }
     // Even an idle store has reads of its own, such as those that measure a range after a delete.
-    const pins = files.pinsOfRetired
-    while (!this.#breaksPins && pins.some((pin) => files.isOpen(pin) && this.#isShort(pin)))
-      await timer.sleep(READS_POLL_MS)
+    const pins = examined.flatMap((file) => files.keptBy(file))
+    while (pins.some((pin) => files.isOpen(pin) && this.#isShort(pin))) await timer.sleep(READS_POLL_MS)
     await this.#removeRetired()
+    for (const file of examined) if (files.keptBy(file).length > 0) sizes.bytesAfter += file.bytes
     return sizes
   }
 
@@ -234,12 +231,9 @@ export class ValueReclaimer {
     return done
   }
 
-  get #breaksPins(): boolean {
-    return this.#deps.space.newest.freeBytes < this.#options.diskFreeBytesMin
-  }
-
+  /** A low disk refuses writes, so a long read of any range must not keep it low. */
   #removeRetired(): Promise<void> {
-    return this.#deps.files.removeRetired(this.#breaksPins)
+    return this.#deps.files.removeRetired((pin) => !this.#deps.space.newest.low || this.#isShort(pin))
   }
 }
 

@@ -1,5 +1,4 @@
 /** Assembles the parts that keep a store's large values in value files (docs/adr/0023-value-files.md). */
-import { limits } from '@base-kv/base'
 import type { Engine, LogEngine } from '../engine.ts'
 import type { Poison } from '../poison.ts'
 import type { StorageDeps, StorageOptions, ValueFileSizes } from '../ports.ts'
@@ -27,7 +26,7 @@ export interface ValueSeparationDeps extends StorageDeps, Pick<ValueReclaimerDep
   readonly poison: Poison
 }
 
-type Options = Pick<StorageOptions, 'valueFileSizes' | 'reclaimCheckMs' | 'diskFreeBytesMin'>
+type Options = Pick<StorageOptions, 'valueFileSizes' | 'reclaimCheckMs'>
 
 export class ValueSeparation {
   readonly engines: { readonly log: LogEngine; readonly data: Engine }
@@ -43,7 +42,6 @@ export class ValueSeparation {
 
   private constructor(options: Options, deps: ValueSeparationDeps, files: ValueFiles) {
     const { valueFileSizes = VALUE_FILE_SIZES, reclaimCheckMs = CHECK_MS } = options
-    const { diskFreeBytesMin = limits.diskFreeBytesMin } = options
     const { fileBytes } = valueFileSizes
     const { engines } = deps
     const log = new SeparatedDatabase({ name: 'log', fileBytes }, { ...deps, files, engine: engines.log })
@@ -51,10 +49,7 @@ export class ValueSeparation {
     this.files = files
     this.databases = { log, data }
     this.verifier = new ValueVerifier(data, files)
-    this.reclaimer = new ValueReclaimer(
-      { checkMs: reclaimCheckMs, diskFreeBytesMin },
-      { ...deps, files, databases: this.databases },
-    )
+    this.reclaimer = new ValueReclaimer({ checkMs: reclaimCheckMs }, { ...deps, files, databases: this.databases })
     this.engines = {
       log: separatedLog(engines.log, log, files),
       data: separatedData(engines.data, data, files, (slices, pace) =>
