@@ -8,6 +8,7 @@ import {
   type ServiceRecords,
 } from '@base-kv/range'
 import { applyLevel1 } from './commands/apply-level1.ts'
+import type { Command } from './commands/command.ts'
 import { commands } from './commands/table.ts'
 import { KV_STORE, type KvLimits, tryDecode } from './kv-commands.ts'
 import { type KvQueryDeps, queries } from './kv-queries.ts'
@@ -79,7 +80,7 @@ export class KvCoprocessor implements Coprocessor {
 
   mayRead(kind: number): boolean {
     const command = commands.get(kind)
-    if (command?.readKeys) return true
+    if (this.#readsKeys(command)) return true
     const state = this.#replica?.state
     return command?.deletedKeys !== undefined && state !== undefined && (state.mayExpire || state.feeds.size > 0)
   }
@@ -87,11 +88,15 @@ export class KvCoprocessor implements Coprocessor {
   rehearse(kind: number, body: Uint8Array, pairs: RangeWriter): void {
     const command = commands.get(kind)
     const state = this.#replica?.state
-    for (const key of command?.readKeys?.(body) ?? []) readMeta(pairs, key)
+    if (this.#readsKeys(command)) for (const key of command?.readKeys?.(body) ?? []) readMeta(pairs, key)
     const readsAll = state?.mayExpire && !command?.deletesUnread
     if (!readsAll && !state?.feeds.size) return
     for (const key of command?.deletedKeys?.(body) ?? [])
       if (readsAll || state?.feeds.watches(key)) readMeta(pairs, key)
+  }
+
+  #readsKeys(command: Command | undefined): boolean {
+    return command?.readKeys !== undefined && (this.#replica?.state.level ?? 1) >= (command.readsFromLevel ?? 1)
   }
 
   query(kind: number, body: Uint8Array, state: RangeReader): Uint8Array | Promise<Uint8Array> {

@@ -4,6 +4,7 @@ import { expect, jest } from '@jest/globals'
 import { v1 } from '@base-kv/protocol'
 import { type NodeCluster, noBalancers, sleep, startNodes, test } from '@base-kv/sim/nodes'
 import { until } from '@base-kv/test-kit'
+import { KvCoprocessor } from '../src/index.ts'
 import { encodePutReply } from '../src/put-reply.ts'
 
 async function start(level: number): Promise<NodeCluster> {
@@ -47,6 +48,18 @@ test('a delete reads its value once, also to take it out of the expiry index', a
   using reads = jest.spyOn(machine.process!.storage!.data.range(range.id), 'getStored')
   expect(await client.delete('a')).toEqual({ found: true })
   expect(reads.mock.calls.filter(([space]) => space === 'user')).toHaveLength(1)
+})
+
+test('at level 5, where a delete reports nothing, its key is not loaded in advance', async () => {
+  const { client } = await start(5)
+  // Only commands of some size are sampled while reads are fast.
+  const key = 'k'.repeat(1_000)
+  await client.put(key, '1')
+  using rehearsals = jest.spyOn(KvCoprocessor.prototype, 'rehearse')
+  await client.delete(key)
+  expect(rehearsals).not.toHaveBeenCalled()
+  await client.increment(key)
+  expect(rehearsals).toHaveBeenCalled()
 })
 
 test('a retry gets the result of the attempt whose reply was lost', async () => {

@@ -37,6 +37,8 @@ export interface Command {
   reads(body: Uint8Array): number
   /** The keys that `apply` may read, so that they can be loaded first. Absent if there are none. */
   readKeys?(body: Uint8Array): readonly Key[]
+  /** Below this feature level, `apply` does not read `readKeys`. */
+  readonly readsFromLevel?: number
   /** The keys that it may delete or give a lifetime. `apply` reads them if they are watched or may be in the expiry index. */
   deletedKeys?(body: Uint8Array): readonly string[]
   /** It deletes with `KvState.deleteUnread`, so of its `deletedKeys` it reads only the watched ones. */

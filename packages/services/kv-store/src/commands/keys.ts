@@ -49,6 +49,7 @@ export const keyCommands: readonly Command[] = [
     // It returns no value, so an entry may hold as many deletes as a Remove has keys.
     reads: () => 1 / 8,
     readKeys: onlyFirstKey,
+    readsFromLevel: replayLevels.writeResults,
     deletedKeys: onlyFirstKey,
     apply(body, range) {
       const { state, pairs } = range
