@@ -9,8 +9,9 @@ import { type LostWrites, lostWritesRecords } from './gossip-records.ts'
 const REPORTED_MS = 7 * 24 * 3_600_000
 
 const HINT =
-  'do not delete its data directory, which has the only copy of those writes: move it away except for any subdirectory `nodes`, ' +
-  'and start the node again; docs/operations.md#identity-errors says how to read them'
+  'do not delete its data directory, which has the only copy of those writes: move it away, and start the node again; ' +
+  "leave any subdirectory `nodes` in place, unless the machine's other nodes report `joined a second cluster` too; " +
+  'docs/operations.md#identity-errors says how to read them'
 
 export const storesAt = (address: string, members: readonly ClusterMember[]): string[] =>
   members.flatMap((member) => (member.address === address ? member.id : []))
