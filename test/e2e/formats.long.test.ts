@@ -28,6 +28,7 @@ const directories = [
   { fixture: 'format-4-journal', level: 3 },
   { fixture: 'format-5', level: 4 },
   { fixture: 'format-6', level: 5 },
+  { fixture: 'format-7', level: 6 },
   ...releases.map(({ version, format, level }) => ({ fixture: `${version}/format-${format}`, level })),
   ...olderReleases.map(({ version, format, level }) => ({
     fixture: `${version}/format-${format}-journal`,
@@ -40,6 +41,7 @@ const backups = [
   { fixture: 'backup-level-3', level: 3 },
   { fixture: 'backup-level-4', level: 4 },
   { fixture: 'backup-level-5', level: 5 },
+  { fixture: 'backup-level-6', level: 6 },
   ...olderReleases.map(({ version, level }) => ({ fixture: `${version}/backup`, level })),
 ]
 
@@ -56,12 +58,12 @@ test.each(['0.1.0/three-nodes', '0.6.0/three-nodes'])(
 )
 
 test.each(ofThisTier(directories, ({ fixture }) => basename(fixture)))(
-  'the data directory $fixture, killed with unflushed entries and intents, opens intact and is raised to level 5',
+  'the data directory $fixture, killed with unflushed entries and intents, opens intact at level 5 or higher',
   checkDataDirectory,
 )
 
 test.each(ofThisTier(backups, ({ level }) => level))(
-  '$fixture, a level $level backup with intents, verifies and restores at level 5',
+  '$fixture, a level $level backup with intents, verifies and restores at level 5 or higher',
   checkBackup,
 )
 

@@ -9,6 +9,7 @@ import { runCli } from './cli.ts'
 import { allStores, type Environment, TestCluster } from './cluster.ts'
 import { type Expected, LONG_TTL_MS, OPENED_AFTER_MS, readChanges, readContents, SPLIT_KEYS } from './level-2-sample.ts'
 import { assertBacklog } from './level-5-sample.ts'
+import { assertCountedOnce } from './level-6-sample.ts'
 import { assertSample, writeSample } from './sample-data.ts'
 import { shiftedClock } from './shifted-clock.ts'
 
@@ -32,10 +33,11 @@ export async function checkDataDirectory({ fixture, level }: Fixture): Promise<v
   await using nodes = await TestCluster.reserve(fixtureCluster)
   const { expected, env } = unpackLevel2(fixture, nodes)
   await startAndCheckLevel1(nodes, env)
+  if (level >= 6) await checkIdempotencyRecords(nodes)
   await checkLevel2(nodes, expected)
   if (level >= 3) await checkRetainedVersions(nodes)
   if (level >= 5) await checkBacklogs(nodes)
-  await checkRaised(nodes)
+  await checkRaised(nodes, level)
   expect(await readChanges(nodes.kv, expected.cursor)).toEqual(expected.changes)
   await checkWritesSurviveKill(nodes, env)
 }
@@ -74,7 +76,7 @@ export async function checkBackup({ fixture, level }: Fixture): Promise<void> {
   await expect(readChanges(nodes.kv, expected.cursor)).rejects.toMatchObject({ code: 'HistoryLost' })
   if (level >= 3) await checkRetainedVersions(nodes)
   if (level >= 5) await checkBacklogs(nodes)
-  await checkRaised(nodes)
+  await checkRaised(nodes, level)
 }
 
 export async function checkPartialBackup({ fixture }: Fixture): Promise<void> {
@@ -104,12 +106,18 @@ export async function checkPartialBackup({ fixture }: Fixture): Promise<void> {
 const readJson = (nodes: TestCluster, path: string): unknown =>
   JSON.parse(readFileSync(join(nodes.nodeFolder('n1'), path), 'utf8'))
 
-/** Every store and range is at level 5, although nobody has asked for an upgrade. */
-async function checkRaised(nodes: TestCluster): Promise<void> {
-  const status = JSON.parse(await nodes.ok(['cluster', 'upgrade', '--dry-run', '--level', '5'], { inProcess: true }))
-  expect(status).toMatchObject({ currentLevel: 5, done: true })
+/** Every store and range is at level 5 or the fixture's higher one, although nobody has asked for an upgrade. */
+async function checkRaised(nodes: TestCluster, stored = 5): Promise<void> {
+  const level = Math.max(5, stored)
+  const upgrade = ['cluster', 'upgrade', '--dry-run', '--level', String(level)]
+  expect(JSON.parse(await nodes.ok(upgrade, { inProcess: true }))).toMatchObject({ currentLevel: level, done: true })
   for (const service of allStores.BASE_KV_STORES.split(','))
-    expect(readJson(nodes, `data/stores/${service}/identity.json`)).toMatchObject({ formatVersion: 6, level: 5 })
+    expect(readJson(nodes, `data/stores/${service}/identity.json`)).toMatchObject({ formatVersion: level + 1, level })
+}
+
+/** Their hour is just over, so this must precede the first sweep, which comes a minute after the start. */
+async function checkIdempotencyRecords({ kv }: TestCluster): Promise<void> {
+  for (const name of SAMPLES) await assertCountedOnce(kv, name)
 }
 
 /** The environment sets the node's clock relative to the fixture, so that today's date does not affect TTLs or pins. */
