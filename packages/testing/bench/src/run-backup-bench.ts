@@ -115,7 +115,7 @@ async function writeDuring(client: SnapshotClient, task: Promise<unknown>): Prom
 
 export type BackupResults = Awaited<ReturnType<typeof runBackupBench>>
 
-export function backupTables({ backups, putsPerSecond }: BackupResults): Table[] {
+function backupTables({ backups, putsPerSecond }: BackupResults): Table[] {
   const ratio = (2 * putsPerSecond.during) / (putsPerSecond.before + putsPerSecond.after)
   const rows = Object.entries(backups).map(([name, { bytes, bytesPerSecond, commandBytes, nodeBytes }]) => [
     name,

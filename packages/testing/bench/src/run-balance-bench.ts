@@ -112,7 +112,7 @@ function isEven({ ranges }: ClusterView, nodes: number, of: 'leaders' | 'voters'
   return counts.size === nodes && Math.max(...counts.values()) - Math.min(...counts.values()) <= 1
 }
 
-export const balanceTables = ({ steps, comparisons }: BalanceResults): Table[] => [
+const balanceTables = ({ steps, comparisons }: BalanceResults): Table[] => [
   [
     ['Convergence', 'Seconds', 'Target'],
     ...steps.map(({ what, seconds, verdict }) => [what, seconds.toFixed(seconds < 0.1 ? 3 : 1), verdictText(verdict)]),

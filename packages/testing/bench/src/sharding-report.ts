@@ -38,7 +38,7 @@ export function transactionTable({ transactions }: Pick<ShardingResults, 'transa
   ]
 }
 
-export const shardingMemoryTable = ({ memory }: Pick<ShardingResults, 'memory'>, isBaseline = false): Table => [
+const shardingMemoryTable = ({ memory }: Pick<ShardingResults, 'memory'>, isBaseline = false): Table => [
   ['Ranges', 'Peak memory of a node'],
   ...ofBuild(memory, isBaseline).map(({ ranges, peakRssBytes }) => [String(ranges), mb(peakRssBytes)]),
 ]
