@@ -319,6 +319,26 @@ describe('reclaiming', () => {
     await view.close()
   })
 
+  test.each([
+    ['nearly low', { freeBytes: 6 * KIB ** 3, low: false }],
+    ['low', { freeBytes: 4 * KIB ** 3, low: true }],
+  ])('on a %s disk, the values of a long read are moved only after it has ended', async (_, space) => {
+    const disks = newDisks()
+    let nowMs = 0
+    const clock = { ...deps.clock, monotonicMs: () => nowMs }
+    await using storage = await withRange(openInMemory(disks, {}, { clock }))
+    Object.assign(storage.space, space, { lowBelowBytes: 5 * KIB ** 3 })
+    await write(storage, putsOf(keysOf(32)))
+    const view = storage.data.range(R1).readView()
+    await write(storage, deletesOf(keysOf(32).filter((_key, at) => at % 2 === 0)))
+    const surveys = jest.spyOn(storage.values.files, 'all', 'get')
+    await until(() => ((nowMs += 1_000), surveys.mock.calls.length >= 3))
+    expect([...disks.values.files.keys()]).toEqual([1, 2])
+    expect(digests(await all(view.scan('user', WHOLE)))).toEqual(digests(putsOf(keysOf(32))))
+    await view.close()
+    await until(() => ((nowMs += 1_000), !disks.values.files.has(1) || !disks.values.files.has(2)))
+  })
+
   test('on a low disk, a long read fails instead of keeping a file, and a rewrite waits for room', async () => {
     const disks = newDisks()
     await using storage = await withRange(openInMemory(disks))

@@ -26,6 +26,8 @@ const FILES_AT_ONCE = 8
 const ACTIVE_CHECKS = 10
 /** How often a requested compaction checks whether the reads that keep its files have ended. */
 const READS_POLL_MS = 20
+/** A disk has room for copies of the files that long reads keep while it has this many times the free space of a low one. */
+const ROOMY_FACTOR = 2
 /** Room that a step leaves for the writes of the databases. */
 const SPARE_BYTES = 4 * MIB
 
@@ -133,12 +135,23 @@ export class ValueReclaimer {
     const liveBytes = surveyed.reduce((sum, one) => sum + one.liveBytes, 0)
     const allowedBytes = (space.newest.low ? 1 : AMPLIFICATION_MAX) * liveBytes
     let excessBytes = surveyed.reduce((sum, { file }) => sum + file.bytes, -allowedBytes)
+    let isComplete = ready.length === all.length
     for (const one of surveyed.sort((a, b) => garbageShare(b) - garbageShare(a))) {
       if (one.liveBytes > 0 && (excessBytes <= 0 || garbageShare(one) < GARBAGE_SHARE_MIN)) break
-      await this.#rewrite(one, this.#automatic)
+      if (this.#mustWait(one)) isComplete = false
+      else await this.#rewrite(one, this.#automatic)
       excessBytes -= one.file.bytes - one.liveBytes
     }
-    return ready.length === all.length
+    return isComplete
+  }
+
+  /** While a long read keeps a file, its copy only takes more space. On a low disk, the read would then lose values that never changed. */
+  #mustWait({ file, liveBytes }: Surveyed): boolean {
+    const { files, space } = this.#deps
+    const { freeBytes, lowBelowBytes = 0 } = space.newest
+    return (
+      liveBytes > 0 && freeBytes < ROOMY_FACTOR * lowBelowBytes && files.pinsOf(file).some((pin) => !this.#isShort(pin))
+    )
   }
 
   #isReady(file: ValueFile): boolean {

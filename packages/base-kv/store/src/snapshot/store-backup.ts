@@ -23,7 +23,7 @@ export class StoreBackup {
     this.#context = context
   }
 
-  /** A backup then continues until the old values that its views keep no longer fit in memory. */
+  /** A backup then continues until its views can no longer keep their old values. */
   get isDiskLow(): boolean {
     return this.#context.storage.space.low
   }
