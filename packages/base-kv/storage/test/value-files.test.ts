@@ -365,6 +365,7 @@ describe('reclaiming', () => {
     let nowMs = 0
     const clock = { ...deps.clock, monotonicMs: () => nowMs }
     await using storage = await disposable(openInMemory(disks, {}, { clock }))
+    nowMs = 10
     await until(() => [...disks.log.current.keys()].filter((key) => key.startsWith('v')).length === 1)
     await sleep(50)
     await write(storage, deletesOf(keysOf(320)))
@@ -372,6 +373,21 @@ describe('reclaiming', () => {
     await sleep(50)
     expect(disks.values.files.size).toBe(20)
     Object.assign(storage.space, { low: true })
+    await until(() => disks.values.files.size === 0)
+  })
+
+  test('a store that has just started does not look for garbage yet', async () => {
+    const disks = newDisks()
+    await using filled = await withRange(openInMemory(disks, NO_RECLAIMING))
+    await write(filled, putsOf(keysOf(16)))
+    await write(filled, deletesOf(keysOf(16)))
+    await filled.close()
+    let nowMs = 0
+    const clock = { ...deps.clock, monotonicMs: () => nowMs }
+    await using _storage = await disposable(openInMemory(disks, {}, { clock }))
+    await sleep(50)
+    expect(disks.values.files.size).toBe(1)
+    nowMs = 10
     await until(() => disks.values.files.size === 0)
   })
 

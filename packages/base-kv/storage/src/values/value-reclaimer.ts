@@ -102,7 +102,8 @@ export class ValueReclaimer {
     const timer = this.#automatic
     const lookups = (): number => this.#samples.log.lookups + this.#samples.data.lookups
     let settledAt = ''
-    let last = { endMs: 0, pauseMs: 0 }
+    // The first pass samples every file, which would delay the elections and log replays after a start.
+    let last = { endMs: clock.monotonicMs(), pauseMs: ACTIVE_CHECKS * this.#options.checkMs }
     let isFailing = false
     while (!timer.isStopped) {
       try {
