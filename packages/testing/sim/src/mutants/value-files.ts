@@ -42,6 +42,6 @@ export const valueFileMutants: readonly Mutant[] = [
         replace: 'values.find((one) => one.entry === entry).reference',
       },
     ],
-    seed: 106,
+    seed: 115,
   },
 ]
