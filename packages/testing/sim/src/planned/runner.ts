@@ -79,7 +79,7 @@ async function play(hasPauses: boolean): Promise<number> {
     const when = hasMerged ? `after ${change}, soon after a merge` : `after ${change}`
     // A starved leader can seem silent during the merge's transfer. docs/internals/failures.md accepts this outcome.
     const isAccepted = (failure: string): boolean =>
-      hasMerged && coreShare === STARVED_CORE_SHARE && failure.includes('belowHorizon')
+      hasMerged && coreShare === STARVED_CORE_SHARE && /OutcomeUnknown.*belowHorizon/.test(failure)
     for (const failure of load.calls.failures.splice(0)) if (!isAccepted(failure)) failures.push(`${when}: ${failure}`)
   }
   for (const name of names) {
