@@ -339,12 +339,12 @@ describe('reclaiming', () => {
     await until(() => ((nowMs += 1_000), !disks.values.files.has(1) || !disks.values.files.has(2)))
   })
 
-  test('on a low disk, a long read fails instead of keeping a file, and a rewrite waits for room', async () => {
+  test('on a low disk, a long read fails instead of keeping a dead or compacted file, and a compaction needs room', async () => {
     const disks = newDisks()
     await using storage = await withRange(openInMemory(disks))
     await write(storage, putsOf(keysOf(32)))
     await using view = storage.data.range(R1).readView()
-    Object.assign(storage.space, { freeBytes: 5 * KIB ** 3, low: true })
+    Object.assign(storage.space, { freeBytes: 4 * KIB ** 3, lowBelowBytes: 5 * KIB ** 3, low: true })
     await write(storage, deletesOf(keysOf(16)))
     await until(() => !disks.values.files.has(1))
     Object.assign(storage.space, { freeBytes: KIB })
@@ -352,7 +352,8 @@ describe('reclaiming', () => {
     expect(() => view.get('user', keyOf(0))).toThrow(expect.objectContaining({ code: 'TryLater' }))
     await expect(storage.compact()).rejects.toMatchObject({ code: 'NoSpace' })
     Object.assign(storage.space, { freeBytes: 8 * KIB * KIB })
-    await until(() => disks.values.bytes === 32 * KIB)
+    await storage.compact()
+    expect(disks.values.bytes).toBe(32 * KIB)
     expect(await contentsOf(storage)).toEqual(digests(putsOf(keysOf(32).slice(24))))
   })
 

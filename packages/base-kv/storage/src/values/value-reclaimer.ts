@@ -245,7 +245,7 @@ export class ValueReclaimer {
     return done
   }
 
-  /** A low disk refuses writes, so a long read of any range must not keep it low. */
+  /** A low disk refuses writes, so only short reads then keep a file that has been retired. */
   #removeRetired(): Promise<void> {
     return this.#deps.files.removeRetired((pin) => !this.#deps.space.newest.low || this.#isShort(pin))
   }
