@@ -53,7 +53,8 @@ testWithLimit(
     expect(Object.keys(compacted.last!)).toEqual(['n1', 'n2', 'n4'])
     expect(compacted.last!.n4).toBeGreaterThan(20e6)
     expect(samples.some(({ processes }) => processes.n4?.diskBytes)).toBe(true)
-    expect(samples.some(({ workloads }) => workloads['large data']?.p50Ms)).toBe(true)
+    for (const name of ['large data', 'documents'])
+      expect(samples.some(({ workloads }) => workloads[name]?.p50Ms)).toBe(true)
     expect(Math.max(...samples.map(({ backlog = 0 }) => backlog))).toBeGreaterThan(100)
   },
   380_000,

@@ -27,7 +27,7 @@ async function openFilesWith(names, deleted = []) {
 const onLinux = process.platform === 'linux' ? test : test.skip
 
 onLinux.each([
-  ['no table, because old values add tables for hours', 0, ['000001.ldb', '000002.ldb'], []],
+  ['no table or value file, because old values add those for hours', 0, ['000001.ldb', '000002.val'], []],
   ['a table that stays open after it was deleted', 1, ['000001.ldb', '000002.ldb'], ['000001.ldb']],
   ['further descriptors of one table', 2, ['000001.ldb', '000001.ldb', '000001.ldb'], []],
   ['other files', 2, ['000003.log', 'LOCK'], []],

@@ -1,4 +1,4 @@
-/** The workloads that a soak adds under a memory limit: data and a backlog that do not fit in memory. */
+/** The workloads that a soak adds under a memory limit: large values, and data and a backlog that do not fit in memory. */
 import assert from 'node:assert'
 import { randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -11,6 +11,10 @@ import { openMqtt, PAYLOAD_BYTES } from './mqtt-workloads.ts'
 import { finishAll, type Workload } from './workload.ts'
 
 const PAIRS_PER_STEP = 4
+const DOCUMENT_BYTES = [20_000, 200_000, 2 ** 20] as const
+const DOCUMENTS = 'documents/'
+const DOCUMENT_TTL_MS = 20_000
+const TAGS_PER_DOCUMENT = 50
 const MESSAGES_PER_STEP = 10
 const SLOW_ACK_MS = 125
 /** The share of each cycle in which the subscriber is slow. It catches up in the rest. */
@@ -36,6 +40,31 @@ export function largeDataWorkload(client: SnapshotClient, pairs: VersionedPairs)
     step() {
       const indexes = new Set(Array.from({ length: PAIRS_PER_STEP }, () => uniform(pairs.count)))
       return finishAll(Array.from(indexes, overwrite))
+    },
+  }
+}
+
+/** Writes a large value and many small ones under new keys, and leaves them all to expire. */
+export function documentsWorkload(client: SnapshotClient, signal: AbortSignal): Workload {
+  const options = { ttlMs: DOCUMENT_TTL_MS }
+  let next = 0
+  return {
+    name: 'documents',
+    intervalMs: 1_000,
+    async step() {
+      const key = `${DOCUMENTS}${next}`
+      const value = randomBytes(DOCUMENT_BYTES[next++ % DOCUMENT_BYTES.length] as number)
+      const sentMs = performance.now()
+      const tags = Array.from({ length: TAGS_PER_DOCUMENT }, (_, tag) => client.put(`${key}/${tag}`, 'x', options))
+      await finishAll([client.put(key, value, options), ...tags])
+      const stored = await client.get(key)
+      assert(
+        stored ? value.equals(stored) : performance.now() - sentMs >= DOCUMENT_TTL_MS,
+        `${key} was lost or altered`,
+      )
+    },
+    async verify() {
+      while ((await client.count({ prefix: DOCUMENTS })) > 0) await sleep(1_000, undefined, { signal })
     },
   }
 }

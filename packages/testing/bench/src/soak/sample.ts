@@ -11,7 +11,7 @@ import type { Progress } from './workload.ts'
 export interface Usage {
   /** Resident memory without mapped files. */
   readonly memoryBytes: number
-  /** Including sockets, and without the tables that LevelDB keeps open. */
+  /** Including sockets, and without the current tables and value files. */
   readonly openFiles: number
   /** Null for a broker. */
   readonly diskBytes: number | null
@@ -39,8 +39,8 @@ export const usageOf = ({ name, pid }: Child, folder: string): Usage => ({
 })
 
 /**
- * Old values add tables for hours, which would look like a leak. A second descriptor of a table does count,
- * and so does one of a deleted table, whose path ends in " (deleted)".
+ * Old values add tables and value files for hours, which would look like a leak. A second descriptor of such a file does count,
+ * and so does one of a deleted file, whose path ends in " (deleted)".
  */
 function openFilesOf(pid: number): number {
   const paths = readdirSync(`/proc/${pid}/fd`).flatMap((descriptor) => {
@@ -51,7 +51,7 @@ function openFilesOf(pid: number): number {
       throw thrown
     }
   })
-  return paths.length - new Set(paths.filter((path) => path.endsWith('.ldb'))).size
+  return paths.length - new Set(paths.filter((path) => /\.(ldb|val)$/.test(path))).size
 }
 
 export const dataDirOf = (folder: string, node: string): string => join(folder, node, 'data')

@@ -22,7 +22,7 @@ import { beginRun, CLONE } from '../suite-run.ts'
 import { diskTarget } from '../suites.ts'
 import { type CompactedDisk, compactedDisk } from './compacted-disk.ts'
 import { kvWorkloads, LETTERS } from './kv-workloads.ts'
-import { backlogWorkload, largeDataWorkload } from './large-workloads.ts'
+import { backlogWorkload, documentsWorkload, largeDataWorkload } from './large-workloads.ts'
 import { mqttWorkloads } from './mqtt-workloads.ts'
 import { replaceNodes } from './replacements.ts'
 import { type Sample, scanLiveBytes, usageOf } from './sample.ts'
@@ -96,7 +96,7 @@ export async function runSoak(options: BenchOptions, deps: BenchDeps): Promise<S
   try {
     const workloads = [...kvWorkloads(client, signal), ...mqttWorkloads(ports, signal)]
     const slow = large && backlogWorkload(ports, (1_000 * seconds) / timesOf(BACKLOG_CYCLE_SECONDS), signal)
-    if (pairs && slow) workloads.push(largeDataWorkload(client, pairs), slow)
+    if (pairs && slow) workloads.push(largeDataWorkload(client, pairs), documentsWorkload(client, signal), slow)
     const runners = workloads.map((workload) => new WorkloadRunner(workload, signal))
     const sample = async (second: number): Promise<Sample> => ({
       second,
