@@ -1,8 +1,11 @@
 /** Value files on a real disk: how their corruption is found, and what remains of them. */
+import { createHook } from 'node:async_hooks'
+import { randomBytes } from 'node:crypto'
 import { mkdir, readdir, readFile, rm, truncate, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import { salvageData } from '../src/index.ts'
+import { ValueDirectory } from '../src/values/value-directory.ts'
 import { open, temporaryFolder, text } from './fixtures.ts'
 import {
   contentsOf,
@@ -106,4 +109,36 @@ test('a file that cannot be removed is reported as a storage failure', async () 
     code: 'StorageFailed',
     message: expect.stringMatching(/cannot remove .*000001\.val/),
   })
+})
+
+test('the values of a page share jobs of the thread pool, each of which waits for the event loop', async () => {
+  await using folder = await temporaryFolder()
+  const disk = new ValueDirectory(folder.path)
+  const values = Array.from({ length: 64 }, () => randomBytes(4 * KIB))
+  await disk.append(1, values)
+  await disk.close()
+  await disk.load(1, 0, Buffer.alloc(1), 'scan')
+  let jobs = 0
+  const hook = createHook({ init: (_, type) => void (jobs += Number(/^(FSREQ|FILEHANDLECLOSE|base_kv)/.test(type))) })
+  hook.enable()
+  const read = values.map(({ length }) => Buffer.alloc(length))
+  const results = await Promise.all(read.map((into, at) => disk.load(1, at * 4 * KIB, into, 'scan')))
+  hook.disable()
+  expect(results).not.toContain(false)
+  expect(Buffer.concat(read).equals(Buffer.concat(values))).toBe(true)
+  expect(jobs).toBeGreaterThan(0)
+  expect(jobs).toBeLessThanOrEqual(values.length / 4)
+})
+
+test('reads that share a job succeed or fail each by itself', async () => {
+  await using folder = await temporaryFolder()
+  const disk = new ValueDirectory(folder.path)
+  await disk.append(1, [Buffer.from('abcd')])
+  await disk.close()
+  await mkdir(join(folder.path, 'values', '000003.val'))
+  const load = (file, offset) =>
+    disk.load(file, offset, Buffer.alloc(2), 'get').catch(({ code, message }) => `${code}: ${message}`)
+  const rounds = Array.from({ length: 32 }, () => Promise.all([load(3, 0), load(1, 3), load(2, 0), load(1, 2)]))
+  for (const results of await Promise.all(rounds))
+    expect(results).toEqual([expect.stringMatching(/^StorageFailed: .*000003\.val: EISDIR/), false, false, true])
 })

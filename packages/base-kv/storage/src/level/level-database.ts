@@ -133,8 +133,8 @@ export class LevelDatabase {
   readonly #options: DatabaseOptions
   readonly #handle: Handle
   readonly #gate = new SnapshotGate()
-  readonly #load = poolReads.lineOfGets((keys) => this.#readMany(keys, true), this.#gate)
-  readonly #loadUncached = poolReads.lineOfGets((keys) => this.#readMany(keys, false), this.#gate)
+  readonly #load = poolReads.lineOfGets((keys: Uint8Array[]) => this.#readMany(keys, true), this.#gate)
+  readonly #loadUncached = poolReads.lineOfGets((keys: Uint8Array[]) => this.#readMany(keys, false), this.#gate)
   readonly #queued: ReadLine = poolReads.line(this.#gate)
   #compactions = 0
   #batchesDuringCompactions = 0
@@ -287,7 +287,7 @@ export class LevelDatabase {
     })
   }
 
-  async #readMany(keys: Uint8Array[], fillCache: boolean): ReturnType<GetMany> {
+  async #readMany(keys: Uint8Array[], fillCache: boolean): ReturnType<GetMany<Uint8Array, Uint8Array | undefined>> {
     try {
       return await (fillCache ? this.#handle.getMany(keys) : this.#handle.getMany(keys, UNCACHED))
     } catch (thrown) {

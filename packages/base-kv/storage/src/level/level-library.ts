@@ -4,10 +4,13 @@ import { createRequire } from 'node:module'
 import type { ClassicLevel } from 'classic-level'
 import { classicLevelMain, findBinary } from './patched/binary.ts'
 import { type OnCompile, provideBinary, requireBuildable } from './patched/install.ts'
+import type { ReadFiles } from './patched/read-files.ts'
 
 export interface LevelLibrary {
   readonly Level: typeof ClassicLevel
   readonly binary: 'patched' | 'stock'
+  /** Absent from the stock binary. */
+  readonly readFiles?: ReadFiles
 }
 
 let library: Promise<LevelLibrary> | undefined
@@ -70,5 +73,6 @@ function patchedLibrary(binding: unknown): LevelLibrary {
     evaluate(module.exports, load, module)
     return module.exports
   }
-  return { Level: (load('./index') as { ClassicLevel: typeof ClassicLevel }).ClassicLevel, binary: 'patched' }
+  const { ClassicLevel: Level } = load('./index') as { ClassicLevel: typeof ClassicLevel }
+  return { Level, binary: 'patched', readFiles: (binding as { read_files: ReadFiles }).read_files }
 }

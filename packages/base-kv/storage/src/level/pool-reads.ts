@@ -8,10 +8,8 @@
 import { RunningReads } from './running-reads.ts'
 import type { SnapshotGate } from './snapshot-gate.ts'
 
-type Value = Uint8Array | undefined
-
 /** Reads keys one after another, on one thread. */
-export type GetMany = (keys: Uint8Array[]) => Promise<readonly Value[]>
+export type GetMany<Key, Value> = (keys: Key[]) => Promise<readonly Value[]>
 
 /** Runs `read` when a thread is free. `read` may use only one thread at a time, and must not wait for the queue. */
 export type ReadLine = <T>(read: () => Promise<T>) => Promise<T>
@@ -39,8 +37,8 @@ interface Line {
   take(): () => Promise<void>
 }
 
-interface WaitingGet {
-  readonly key: Uint8Array
+interface WaitingGet<Key, Value> {
+  readonly key: Key
   resolve(value: Value): void
   reject(error: unknown): void
 }
@@ -76,13 +74,25 @@ export class PoolReads implements ReadQueueStatus {
   }
 
   /** Opens a line for gets, several of which may share a thread. */
-  lineOfGets(getMany: GetMany, gate: Gate = NO_GATE): (key: Uint8Array) => Promise<Value> {
-    const waiting: WaitingGet[] = []
+  lineOfGets<Key, Value>(getMany: GetMany<Key, Value>, gate: Gate = NO_GATE): (key: Key) => Promise<Value> {
+    return this.#sharingLine(getMany, { gate, hasGets: true })
+  }
+
+  /** The same for large values, which may take as long as a scan before they count as stalled. */
+  lineOfValues<Key, Value>(getMany: GetMany<Key, Value>): (key: Key) => Promise<Value> {
+    return this.#sharingLine(getMany, { gate: NO_GATE, hasGets: false })
+  }
+
+  #sharingLine<Key, Value>(
+    getMany: GetMany<Key, Value>,
+    kind: Pick<Line, 'gate' | 'hasGets'>,
+  ): (key: Key) => Promise<Value> {
+    const waiting: WaitingGet<Key, Value>[] = []
     const take: Line['take'] = () => {
       const gets = waiting.splice(0, Math.min(Math.ceil(waiting.length / this.#freeFor(line)), KEYS_PER_THREAD_MAX))
       return () => answer(getMany, gets)
     }
-    const line: Line = { gate, hasGets: true, waiting, threads: 0, take }
+    const line: Line = { ...kind, waiting, threads: 0, take }
     return (key) =>
       new Promise((resolve, reject) => {
         waiting.push({ key, resolve, reject })
@@ -163,10 +173,13 @@ export class PoolReads implements ReadQueueStatus {
   }
 }
 
-async function answer(getMany: GetMany, gets: readonly WaitingGet[]): Promise<void> {
+async function answer<Key, Value>(
+  getMany: GetMany<Key, Value>,
+  gets: readonly WaitingGet<Key, Value>[],
+): Promise<void> {
   try {
     const values = await getMany(gets.map(({ key }) => key))
-    for (const [at, get] of gets.entries()) get.resolve(values[at])
+    for (const [at, get] of gets.entries()) get.resolve(values[at] as Value)
   } catch (thrown) {
     for (const get of gets) get.reject(thrown)
   }

@@ -1,9 +1,13 @@
 /** Value files in the file system. */
 import { closeSync, openSync, readSync } from 'node:fs'
 import { type FileHandle, open, rm, stat } from 'node:fs/promises'
+import { constants } from 'node:os'
 import { join } from 'node:path'
+import { getSystemErrorName } from 'node:util'
 import { KvError } from '@base-kv/base'
 import { makeDirectoryDurably, syncDirectory } from '../durable-file.ts'
+import { loadLevelDb } from '../level/level-library.ts'
+import type { FileRead } from '../level/patched/read-files.ts'
 import { poolReads } from '../level/pool-reads.ts'
 import { namesIn } from '../raw/check-database.ts'
 import { type ValueDisk, valueFileName, type ValueReader } from './value-disk.ts'
@@ -15,7 +19,7 @@ export class ValueDirectory implements ValueDisk {
   readonly #directory: string
   readonly #appending = new Map<number, FileHandle>()
   readonly #descriptors = new Map<number, number>()
-  readonly #lines = { get: poolReads.line(), scan: poolReads.line() }
+  readonly #lines: Partial<Record<ValueReader, (read: FileRead) => Promise<number>>> = {}
 
   /** @param database the directory of the `data` database, so that a quarantine keeps the files with their references */
   constructor(database: string) {
@@ -50,17 +54,19 @@ export class ValueDirectory implements ValueDisk {
     try {
       return readSync(this.#descriptor(file), into, 0, into.length, offset) === into.length
     } catch (thrown) {
-      return this.#unlessMissing(file, thrown)
+      if ((thrown as NodeJS.ErrnoException).code === 'ENOENT') return false
+      throw this.#failure('read', file, thrown)
     }
   }
 
-  load(file: number, offset: number, into: Uint8Array, reader: ValueReader): Promise<boolean> {
-    return this.#lines
-      [reader](async () => {
-        await using handle = await open(this.#path(file))
-        return (await handle.read(into, 0, into.length, offset)).bytesRead === into.length
-      })
-      .catch((thrown: unknown) => this.#unlessMissing(file, thrown))
+  async load(file: number, offset: number, into: Uint8Array, reader: ValueReader): Promise<boolean> {
+    const { readFiles } = await loadLevelDb()
+    // The stock binary serves only the temporary data of tests and the tour.
+    if (!readFiles) return this.read(file, offset, into)
+    const line = (this.#lines[reader] ??= poolReads.lineOfValues(readFiles))
+    const errno = await line({ path: this.#path(file), offset, into })
+    if (errno === 0 || errno === constants.errno.ENOENT) return errno === 0
+    throw this.#failure('read', file, getSystemErrorName(-errno))
   }
 
   async remove(file: number): Promise<void> {
@@ -104,12 +110,7 @@ export class ValueDirectory implements ValueDisk {
   }
 
   #path(file: number): string {
-    return join(this.#directory, valueFileName(file))
-  }
-
-  #unlessMissing(file: number, thrown: unknown): false {
-    if ((thrown as NodeJS.ErrnoException).code === 'ENOENT') return false
-    throw this.#failure('read', file, thrown)
+    return `${this.#directory}/${valueFileName(file)}`
   }
 
   #failure(verb: 'read' | 'write' | 'remove', file: number, cause: unknown): KvError {

@@ -7,6 +7,7 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base'
 import { type Edit, iteratorEdits } from './iterator-edits.ts'
+import { READ_FILES_EDITS } from './read-files.ts'
 
 /** LevelDB's folder in classic-level. */
 export const LEVELDB = 'deps/leveldb/leveldb-1.20'
@@ -198,6 +199,7 @@ namespace leveldb { Env* DataEnv(); }
 `,
   },
   ...iteratorEdits(LEVELDB),
+  ...READ_FILES_EDITS,
 ]
 
 /** Identifies the patched sources of this version of classic-level. */
