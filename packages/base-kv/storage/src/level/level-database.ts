@@ -97,7 +97,8 @@ function upperAnchorKey(batchNumber: number): Buffer {
   key.writeUIntBE(2 ** 48 - 1 - batchNumber, 1, 6)
   return key
 }
-const KEYS_ONLY = { values: false, valueBytesMax: PASSED_BYTES_MAX }
+const WITH_VALUES = { packs: true }
+const KEYS_ONLY = { packs: true, values: false, valueBytesMax: PASSED_BYTES_MAX }
 const UNCACHED = { fillCache: false }
 export const NO_VALUE = new Uint8Array(0)
 
@@ -109,16 +110,18 @@ export const restAfter = ({ start, end, reverse }: RunRequest, key: Uint8Array):
 
 type Page = readonly Pair[] & PageNotes
 
-/** The pairs of a page without values. */
-function keysOf(page: Page): Pair[] {
-  if (!page.isPacked) return page.map(([key]) => [key, NO_VALUE])
+/** The pairs share one buffer, so a caller that keeps one of them for long must copy it. */
+function pairsOf(page: Page, keysOnly: boolean): readonly Pair[] {
+  if (!page.isPacked) return keysOnly ? page.map(([key]) => [key, NO_VALUE]) : page
   const packed = asBuffer((page[0] as Pair)[0])
-  const pairs: Pair[] = []
-  for (let end = 0; end < packed.length;) {
+  let end = 0
+  const next = (): Uint8Array => {
     const start = end + 4
     end = start + packed.readUInt32LE(end)
-    pairs.push([packed.subarray(start, end), NO_VALUE])
+    return end === start ? NO_VALUE : packed.subarray(start, end)
   }
+  const pairs: Pair[] = []
+  while (end < packed.length) pairs.push([next(), next()])
   return pairs
 }
 
@@ -309,7 +312,7 @@ export class LevelDatabase {
     let iterator: Iterator<Handle, Uint8Array, Uint8Array> | undefined
     try {
       iterator = this.#handle.iterator({
-        ...(keysOnly && KEYS_ONLY),
+        ...(keysOnly ? KEYS_ONLY : WITH_VALUES),
         gte: start,
         lt: end,
         reverse,
@@ -323,7 +326,7 @@ export class LevelDatabase {
         if (page.tombstones) tombstones = tombstones.concat(page.tombstones)
         isCut ||= page.isCut === true
         if (page.length === 0) return { pairs, tombstones, end: isCut ? 'cut' : 'checked' }
-        for (const pair of keysOnly ? keysOf(page) : page) {
+        for (const pair of pairsOf(page, keysOnly)) {
           pairs.push(pair)
           bytes += pairBytes(pair)
         }

@@ -20,7 +20,7 @@ export interface PageNotes {
   readonly tombstones?: readonly Uint8Array[]
   /** The iterator reads only keys, and has ended early because their values exceed its option `valueBytesMax`. */
   readonly isCut?: boolean
-  /** The iterator reads only keys, and the page's one key holds them all. Each follows its length, in 32 bits, little-endian. */
+  /** With the iterator's option `packs`, the page's one key holds all its keys and values, alternately. Each follows its length, in 32 bits, little-endian. */
   readonly isPacked?: boolean
 }
 
@@ -131,24 +131,32 @@ struct IteratorSpan {
     append(
       'binding.cc',
       '  const uint32_t highWaterMarkBytes_;\n',
-      '  uint64_t valueBytes_ = 0;\n  uint64_t valueBytesMax_ = 0;\n  bool isCut_ = false;\n',
+      '  uint64_t valueBytes_ = 0;\n  uint64_t valueBytesMax_ = 0;\n  bool isCut_ = false;\n  bool packs_ = false;\n',
     ),
     prepend(
       'binding.cc',
-      '  iterator->valueBytesMax_ = Uint32Property(env, options, "valueBytesMax", UINT32_MAX);\n',
+      `  iterator->valueBytesMax_ = Uint32Property(env, options, "valueBytesMax", UINT32_MAX);
+  iterator->packs_ = BooleanProperty(env, options, "packs", false);
+`,
       '  iterator->Attach(env, result);\n',
     ),
-    // Creating a Buffer costs more than reading its key.
+    // Creating a Buffer costs more than reading a small pair.
     append(
       'binding.cc',
       '    ok_ = iterator_->ReadMany(size_);\n',
-      `    if (!iterator_->values_ && !iterator_->cache_.empty()) {
+      `    if (iterator_->packs_ && !iterator_->cache_.empty()) {
+      size_t bytes = 0;
+      for (const Entry& entry : iterator_->cache_) bytes += 8 + entry.key_.size() + entry.value_.size();
       std::string packed;
+      packed.reserve(bytes);
       for (const Entry& entry : iterator_->cache_) {
-        for (int shift = 0; shift < 32; shift += 8) packed.push_back(static_cast<char>(entry.key_.size() >> shift));
-        packed.append(entry.key_);
+        for (const std::string* part : {&entry.key_, &entry.value_}) {
+          for (int shift = 0; shift < 32; shift += 8) packed.push_back(static_cast<char>(part->size() >> shift));
+          packed.append(*part);
+        }
       }
-      iterator_->cache_.assign(1, Entry(packed, leveldb::Slice()));
+      iterator_->cache_.assign(1, Entry(leveldb::Slice(), leveldb::Slice()));
+      iterator_->cache_[0].key_.swap(packed);
     }
 `,
     ),
@@ -169,7 +177,7 @@ struct IteratorSpan {
     }
     napi_get_boolean(env, true, &note);
     if (iterator_->isCut_) napi_set_named_property(env, jsArray, "isCut", note);
-    if (!iterator_->values_ && size > 0) napi_set_named_property(env, jsArray, "isPacked", note);
+    if (iterator_->packs_ && size > 0) napi_set_named_property(env, jsArray, "isPacked", note);
 
 `,
       '    // TODO: use state_ internally too, replacing ended_?\n',
