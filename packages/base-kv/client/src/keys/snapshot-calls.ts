@@ -4,15 +4,7 @@ import { v1 } from '@base-kv/protocol'
 import { abortable, cancelled } from '../abort.ts'
 import type { CallOptions, Consistency } from '../options.ts'
 import type { Router } from '../routing/router.ts'
-import {
-  type KeyValue,
-  type PageOptions,
-  pipelinedPage,
-  type Scan,
-  scanPages,
-  SHORT_SCAN_KEYS,
-  toKeyValue,
-} from './scan.ts'
+import { type KeyValue, type PageOptions, pipelinedPage, type Scan, scanPages, toKeyValue } from './scan.ts'
 
 export interface SnapshotCallsDeps {
   readonly router: Router
@@ -21,8 +13,6 @@ export interface SnapshotCallsDeps {
 
 /** Aborted opens go on at the nodes. With this many, a client starts no other, so that they cannot pile up. */
 const ABANDONED_MAX = 8
-/** A long scan is tried with only this many keys, since that work is wasted if there are more. */
-const TRIAL_KEYS = 32
 const abandonedOpens = new WeakMap<Router, Set<Promise<unknown>>>()
 
 export class SnapshotCalls {
@@ -61,8 +51,7 @@ export class SnapshotCalls {
    */
   async scanInOneRead(scan: Scan, consistency: Consistency): Promise<KeyValue[] | null> {
     const { router, timeoutMs } = this.#deps
-    const first = { ...scan, limit: scan.limit <= SHORT_SCAN_KEYS ? scan.limit : TRIAL_KEYS }
-    const { items, next, isLast } = await pipelinedPage(router, first, { consistency, timeoutMs, signal: undefined })
+    const { items, next, isLast } = await pipelinedPage(router, scan, { consistency, timeoutMs, signal: undefined })
     const isComplete = isLast || items.length === scan.limit || (items.length === 0 && !next)
     return isComplete ? items.map(toKeyValue) : null
   }
