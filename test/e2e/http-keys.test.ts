@@ -188,10 +188,9 @@ test.each([false, true])('a list is paged across ranges (reverse: %s)', async (r
 
 test.each([
   [0, 10],
-  [31, 10],
-  [32, 10],
-  [33, 10],
-  [512, 10],
+  [999, 10],
+  [1_000, 10],
+  [600, 1_000],
   [5, 100_000],
 ])('a page has all %i keys with values of %i bytes, however many reads that takes', async (count, bytes) => {
   const prefix = `page/${count}/`

@@ -123,3 +123,18 @@ test('the patch applies to the installed sources, and refuses others', async () 
   await applyPatch(copy.path)
   await expect(applyPatch(copy.path)).rejects.toThrow('the patch does not apply')
 })
+
+test('the pairs of a page share one buffer, and keep their lengths', async () => {
+  await using folder = await temporaryFolder()
+  const options = { writeBufferBytes: 8 << 20, cacheBytes: 8 << 20, compression: false }
+  const database = await LevelDatabase.open({ ...options, directory: folder.path })
+  const written = [0, 1, 255, 256, 70_000, 0].map((length, n) => [Buffer.from(key(n)), Buffer.alloc(length, n)])
+  const batch = database.batch()
+  for (const [one, value] of written) batch.put(one, value)
+  await batch.write({ sync: false })
+  const slice = { start: key(0), end: key(9), reverse: false, keysOnly: false, fillCache: true, isFirst: false }
+  const { pairs } = await database.readRun({ ...slice, limit: 10 })
+  await database.close()
+  expect(pairs.map((pair) => pair.map((part) => Buffer.from(part)))).toEqual(written)
+  expect(new Set(pairs.map(([{ buffer }]) => buffer)).size).toBe(1)
+})
