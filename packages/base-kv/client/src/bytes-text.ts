@@ -1,11 +1,12 @@
 /** Text form of keys and values: UTF-8, or binary data with a `hex:` or `base64:` prefix. */
-import { KvError, plainText } from '@base-kv/base'
+import { isUtf8 } from 'node:buffer'
+import { KvError } from '@base-kv/base'
 
 /** @throws KvError BadRequest */
 export function parseBytes(text: string): Uint8Array {
   if (text.startsWith('hex:')) {
     const hex = text.slice(4)
-    if (!/^(?:[0-9a-fA-F]{2})*$/.test(hex)) {
+    if (hex.length % 2 === 1 || /[^0-9a-fA-F]/.test(hex)) {
       throw new KvError('BadRequest', `"${text}" is not hexadecimal`, {
         hint: 'write two digits 0-9 a-f for each byte',
       })
@@ -30,4 +31,7 @@ const NOT_TEXT = /[^\P{Cc}\t\n\r]|[\u2028\u2029]|^(?:hex|base64):/u
  * Formats a key or value so that `parseBytes` returns the same bytes. Unlike `showBytes`, text may span lines, so the
  * output format must escape it.
  */
-export const showText = (bytes: Uint8Array): string => plainText(bytes, NOT_TEXT) ?? `hex:${bytes.toHex()}`
+export function showText(bytes: Uint8Array): string {
+  const text = isUtf8(bytes) ? Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString() : null
+  return text === null || NOT_TEXT.test(text) ? `hex:${bytes.toHex()}` : text
+}

@@ -10,19 +10,18 @@ const SHORT = 24
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
-/** The bytes as text, or null if they are not UTF-8 or match `needsHex`. */
-export function plainText(bytes: Uint8Array, needsHex: RegExp): string | null {
-  try {
-    const text = decoder.decode(bytes)
-    return needsHex.test(text) ? null : text
-  } catch {
-    return null
-  }
-}
+const NEEDS_HEX = /[\p{Cc}\u2028\u2029]|^(?:hex|base64):/u
 
 /** Formats bytes as one line that the client library's `parseBytes` can parse. */
-export const showBytes = (bytes: Uint8Array): string =>
-  plainText(bytes, /[\p{Cc}\u2028\u2029]|^(?:hex|base64):/u) ?? `hex:${bytes.toHex()}`
+export function showBytes(bytes: Uint8Array): string {
+  try {
+    const text = decoder.decode(bytes)
+    if (!NEEDS_HEX.test(text)) return text
+  } catch {
+    // The bytes are not UTF-8.
+  }
+  return `hex:${bytes.toHex()}`
+}
 
 /** Like `showBytes`, truncated for a table column. */
 export function showBytesShort(bytes: Uint8Array): string {
