@@ -3,7 +3,7 @@ import { closeSync, openSync, readSync } from 'node:fs'
 import { type FileHandle, open, rm, stat } from 'node:fs/promises'
 import { constants } from 'node:os'
 import { join } from 'node:path'
-import { getSystemErrorName } from 'node:util'
+import { getSystemErrorMessage, getSystemErrorName } from 'node:util'
 import { KvError } from '@base-kv/base'
 import { makeDirectoryDurably, syncDirectory } from '../durable-file.ts'
 import { loadLevelDb } from '../level/level-library.ts'
@@ -66,7 +66,7 @@ export class ValueDirectory implements ValueDisk {
     const line = (this.#lines[reader] ??= poolReads.lineOfValues(readFiles))
     const errno = await line({ path: this.#path(file), offset, into })
     if (errno === 0 || errno === constants.errno.ENOENT) return errno === 0
-    throw this.#failure('read', file, getSystemErrorName(-errno))
+    throw this.#failure('read', file, `${getSystemErrorName(-errno)}: ${getSystemErrorMessage(-errno)}`)
   }
 
   async remove(file: number): Promise<void> {
