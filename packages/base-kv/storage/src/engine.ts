@@ -132,6 +132,7 @@ export interface IterateOptions extends EngineSlice {
   readonly keepsReferences?: boolean
 }
 
+/** The pairs of a scan's page may share one buffer, so copy a key or value that is kept for long. */
 export type Pair = readonly [key: Uint8Array, value: Uint8Array, meta?: PairMeta]
 
 /** What the data store keeps beside a value from range level 2 on. Engines never see it. */

@@ -5,7 +5,7 @@
  * Records need not be deleted promptly. So they have no index, which would double their writes, and the leader reads through
  * them a few times in each window.
  */
-import { type Clock, KvError, limits, sleep, type Timers } from '@base-kv/base'
+import { type Clock, KvError, limits, ownBytes, sleep, type Timers } from '@base-kv/base'
 import type { IdempotencyRecords } from '@base-kv/range'
 import { Blocked } from '@base-kv/server'
 import type { Caller } from './caller.ts'
@@ -81,7 +81,8 @@ export class IdempotencyWindow {
       while (!this.#range.isClosed) {
         const page = await records.list(this.#sweptUpTo)
         if (page.length > 0) await this.#expire(caller, page)
-        this.#sweptUpTo = page.at(-1)?.key ?? null
+        const last = page.at(-1)
+        this.#sweptUpTo = last ? ownBytes(last.key) : null
         if (this.#sweptUpTo === null) break
         await sleep(timers, PAGE_PAUSE_MS)
       }

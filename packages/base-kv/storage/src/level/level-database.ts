@@ -110,7 +110,6 @@ export const restAfter = ({ start, end, reverse }: RunRequest, key: Uint8Array):
 
 type Page = readonly Pair[] & PageNotes
 
-/** The pairs share one buffer, so a caller that keeps one of them for long must copy it. */
 function pairsOf(page: Page, keysOnly: boolean): readonly Pair[] {
   if (!page.isPacked) return keysOnly ? page.map(([key]) => [key, NO_VALUE]) : page
   const packed = asBuffer((page[0] as Pair)[0])
