@@ -140,5 +140,10 @@ test('reads that share a job succeed or fail each by itself', async () => {
     disk.load(file, offset, Buffer.alloc(2), 'get').catch(({ code, message }) => `${code}: ${message}`)
   const rounds = Array.from({ length: 32 }, () => Promise.all([load(3, 0), load(1, 3), load(2, 0), load(1, 2)]))
   for (const results of await Promise.all(rounds))
-    expect(results).toEqual([expect.stringMatching(/^StorageFailed: .*000003\.val: EISDIR: illegal/), false, false, true])
+    expect(results).toEqual([
+      expect.stringMatching(/^StorageFailed: .*000003\.val: EISDIR: illegal/),
+      false,
+      false,
+      true,
+    ])
 })
