@@ -1,12 +1,14 @@
-/** The procedure of docs/upgrade.md, from the previous release, under writes and MQTT traffic. */
+/** The procedure of docs/upgrade.md, from the previous release, under writes, large values, expiring keys and MQTT traffic. */
 import { connect } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from '@jest/globals'
+import { openClient } from '@base-kv/client/internal'
 import { openBrokerState } from '@base-kv/state-client'
 import { until } from '@base-kv/test-kit'
 import mqtt, { type IClientOptions, type MqttClient } from 'mqtt'
 import { type BrokerProcess, lasting, startBroker } from '../harness/broker-process.ts'
 import { allStores, TestCluster } from '../harness/cluster.ts'
+import { Documents, VISITS } from '../harness/documents.ts'
 import { PacedSubscriber } from '../harness/paced-subscriber.ts'
 import { buildRelease, hasRelease, PREVIOUS_RELEASE } from '../harness/released.ts'
 import { startWriters } from '../harness/writers.ts'
@@ -16,6 +18,8 @@ const { version, commit } = PREVIOUS_RELEASE
 const QUEUE_MAX = 1_000
 const BATCH = 100
 const WAIT_MS = 180_000
+const MEGABYTES = Number(process.env.UPGRADE_MEGABYTES ?? 50)
+const TIMEOUT_MS = 900_000 + 1_000 * MEGABYTES
 
 /** Publishes numbered messages at a steady rate. */
 function startPublisher(client: MqttClient, topic: string, qos: 1 | 2, pauseMs: number) {
@@ -48,13 +52,15 @@ function startPublisher(client: MqttClient, topic: string, qos: 1 | 2, pauseMs: 
 }
 
 ;(hasRelease(commit) ? test : test.skip)(
-  `an upgrade from ${version} under load, with brokers and backlogs, loses nothing`,
+  `an upgrade from ${version} under load, with brokers and backlogs, fails no call and loses nothing`,
   async () => {
     const old = { checkout: await buildRelease(commit) }
     await using nodes = await TestCluster.reserve({ env: allStores })
     await using stack = new AsyncDisposableStack()
-    for (const name of nodes.names) nodes.startNode(name, old)
+    for (const name of nodes.names) nodes.startNode(name, { ...old, withinMs: TIMEOUT_MS })
     await nodes.ready()
+    const documents = new Documents(nodes.kv, MEGABYTES)
+    await documents.fill()
     const brokers = [stack.use(await startBroker(nodes, old)), stack.use(await startBroker(nodes, old))]
     const state = stack.adopt(openBrokerState({ endpoints: nodes.endpoints }), (one) => one.close())
     const queueOf = async (client: string) =>
@@ -100,6 +106,7 @@ function startPublisher(client: MqttClient, topic: string, qos: 1 | 2, pauseMs: 
     offline[Symbol.dispose]()
 
     const writers = startWriters(nodes.kv, { count: 2, pauseMs: 50 })
+    const stopCalls = documents.use(stack.use(openClient({ endpoints: nodes.endpoints })))
     const data = ([1, 2] as const).map((qos) => startPublisher(reconnecting(`p${qos}`, qos), `data/${qos}`, qos, 50))
     const rare = startPublisher(reconnecting('rare', 0, lasting()), 'rare', 2, 2_000)
     const publishers = [...data, rare]
@@ -108,7 +115,7 @@ function startPublisher(client: MqttClient, topic: string, qos: 1 | 2, pauseMs: 
     stack.defer(async () => {
       clearInterval(pace)
       for (const one of publishers) void one.stop().catch(() => {})
-      await writers.stop()
+      await Promise.all([writers.stop(), stopCalls()])
     })
     await Promise.all(publishers.map((one) => one.burst(QUEUE_MAX / 4)))
 
@@ -116,7 +123,7 @@ function startPublisher(client: MqttClient, topic: string, qos: 1 | 2, pauseMs: 
       await nodes.ok(['node', 'drain', name])
       await nodes.ok(['node', 'can-stop', name, '--wait'])
       await nodes.stop(name, 'SIGTERM')
-      nodes.startNode(name)
+      nodes.startNode(name, { withinMs: TIMEOUT_MS })
       await nodes.ready(name)
       await nodes.ok(['node', 'undrain', name])
     }
@@ -129,9 +136,12 @@ function startPublisher(client: MqttClient, topic: string, qos: 1 | 2, pauseMs: 
     const lagging = ['slow', 'worker0', 'worker1', 'offline']
     for (const client of lagging) expect((await queueOf(client)).count).toBeGreaterThan(QUEUE_MAX)
 
+    await nodes.ok(['cluster', 'upgrade'])
+
     await offline.connect(brokers[1]!.port())
     for (const subscriber of [slow, offline, ...workers]) subscriber.allow(Infinity)
     await until('the backlog shrinks', async () => (await queueOf('slow')).count! < QUEUE_MAX, WAIT_MS)
+    expect(await stopCalls()).toEqual([])
     await Promise.all([writers, ...publishers].map((one) => one.stop()))
     for (const client of ['prompt', ...lagging]) {
       await until(`the queue of ${client} is empty`, async () => !(await queueOf(client)).count, WAIT_MS)
@@ -141,6 +151,8 @@ function startPublisher(client: MqttClient, topic: string, qos: 1 | 2, pauseMs: 
     rare.expectInOrder(offline.taken)
     expect(new Set(workers.flatMap(({ taken }) => taken))).toEqual(new Set(published()))
     expect(await writers.missing(nodes.kv)).toEqual([])
+    await until('the keys have expired', async () => (await nodes.kv.count({ prefix: VISITS })) === 0, WAIT_MS)
+    await documents.checkAll()
   },
-  900_000,
+  TIMEOUT_MS,
 )

@@ -49,7 +49,7 @@ export interface ChildClusterOptions extends ClusterOptions {
   readonly failover?: boolean
 }
 
-export interface NodeOptions extends Pick<CliOptions, 'env' | 'checkout' | 'through'> {
+export interface NodeOptions extends Pick<CliOptions, 'env' | 'checkout' | 'through' | 'withinMs'> {
   readonly settings?: Settings
 }
 
@@ -157,7 +157,7 @@ export class TestCluster implements AsyncDisposable {
     const isWiped = this.nodes().some((node) => node.name === name) && !existsSync(this.dataDir(name))
     const isCurrent = (options.checkout ?? root) === root
     const env = { ...(isCurrent && !isWiped && { BASE_KV_NEW_CLUSTER: '1' }), ...options.env }
-    const cli = this.spawn(['node', 'start', '--config', file], { ...options, env, withinMs: NODE_LIFETIME_MS })
+    const cli = this.spawn(['node', 'start', '--config', file], { withinMs: NODE_LIFETIME_MS, ...options, env })
     this.#children.set(name, { cli, identity: identify(cli.child.pid!) })
     return cli
   }
