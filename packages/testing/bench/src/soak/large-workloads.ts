@@ -2,6 +2,7 @@
 import assert from 'node:assert'
 import { randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { inParallel } from '@base-kv/base'
 import type { SnapshotClient } from '@base-kv/client/internal'
 import type { VersionedPairs } from '../disk/versioned-pairs.ts'
 import { keyOf } from '../fill-load.ts'
@@ -11,6 +12,7 @@ import { openMqtt, PAYLOAD_BYTES } from './mqtt-workloads.ts'
 import { finishAll, type Workload } from './workload.ts'
 
 const PAIRS_PER_STEP = 4
+const FINAL_OVERWRITES_IN_FLIGHT = 64
 const DOCUMENT_BYTES = [20_000, 200_000, 2 ** 20] as const
 const DOCUMENTS = 'documents/'
 const DOCUMENT_TTL_MS = 20_000
@@ -21,27 +23,37 @@ const SLOW_ACK_MS = 125
 const SLOW_SHARE = 0.75
 const TOPIC = 'backlog'
 
+async function overwrite(client: SnapshotClient, pairs: VersionedPairs, index: number): Promise<void> {
+  const value = await client.get(keyOf(index))
+  assert.doesNotThrow(() => pairs.check(index, value && Buffer.from(value)))
+  const isAcknowledged = await pairs.write(index, (key, next) =>
+    client.put(key, next).then(
+      () => true,
+      () => false,
+    ),
+  )
+  if (!isAcknowledged) throw new Error('a put of large data failed')
+}
+
 /** Reads random pairs, which are mostly on the disk only, and overwrites them. */
 export function largeDataWorkload(client: SnapshotClient, pairs: VersionedPairs): Workload {
-  async function overwrite(index: number): Promise<void> {
-    const value = await client.get(keyOf(index))
-    assert.doesNotThrow(() => pairs.check(index, value && Buffer.from(value)))
-    const isAcknowledged = await pairs.write(index, (key, next) =>
-      client.put(key, next).then(
-        () => true,
-        () => false,
-      ),
-    )
-    if (!isAcknowledged) throw new Error('a put of large data failed')
-  }
   return {
     name: 'large data',
     intervalMs: 100,
     step() {
       const indexes = new Set(Array.from({ length: PAIRS_PER_STEP }, () => uniform(pairs.count)))
-      return finishAll(Array.from(indexes, overwrite))
+      return finishAll(Array.from(indexes, (index) => overwrite(client, pairs, index)))
     },
   }
+}
+
+/**
+ * A compaction leaves a value file alone if less than 5% of it is garbage, which would look like a leak on a node that joined late.
+ * This takes every file past that share.
+ */
+export function overwriteEveryTenthPair(client: SnapshotClient, pairs: VersionedPairs): Promise<void> {
+  const indexes = Array.from({ length: Math.ceil(pairs.count / 10) }, (_, tenth) => 10 * tenth)
+  return inParallel(indexes, FINAL_OVERWRITES_IN_FLIGHT, (index) => overwrite(client, pairs, index))
 }
 
 /** Writes a large value and many small ones under new keys, and leaves them all to expire. */

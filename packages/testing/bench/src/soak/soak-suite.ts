@@ -22,7 +22,7 @@ import { beginRun, CLONE } from '../suite-run.ts'
 import { diskTarget } from '../suites.ts'
 import { type CompactedDisk, compactedDisk } from './compacted-disk.ts'
 import { kvWorkloads, LETTERS } from './kv-workloads.ts'
-import { backlogWorkload, documentsWorkload, largeDataWorkload } from './large-workloads.ts'
+import { backlogWorkload, documentsWorkload, largeDataWorkload, overwriteEveryTenthPair } from './large-workloads.ts'
 import { mqttWorkloads } from './mqtt-workloads.ts'
 import { replaceNodes } from './replacements.ts'
 import { type Sample, scanLiveBytes, usageOf } from './sample.ts'
@@ -112,8 +112,15 @@ export async function runSoak(options: BenchOptions, deps: BenchDeps): Promise<S
     const victims = [...nodes.slice(1, large ? -1 : undefined), ...brokers.slice(1)]
     const observed = await observe({ processes, victims, runners, replacing, sample }, seconds, deps)
     const failures = [...observed.failures]
-    const last =
-      failures.length > 0 ? null : await compact().catch((thrown: Error) => (failures.push(thrown.message), null))
+    let last: CompactedDisk | null = null
+    try {
+      if (failures.length === 0) {
+        if (pairs) await overwriteEveryTenthPair(client, pairs)
+        last = await compact()
+      }
+    } catch (thrown) {
+      failures.push((thrown as Error).message)
+    }
     const observations = { ...observed, failures, compacted: { first, last } }
     const verdict = judge(observations)
     if (!verdict.passed) deps.say(`the logs are kept in ${keepLogs(processes)}`)
