@@ -62,8 +62,9 @@ function ttlWorkload(client: SnapshotClient): Workload {
       await client.put(key, 'x', { ttlMs: TTL_MS })
       written.push({ key, goneMs: performance.now() + TTL_MS + STALL_MS })
       assert((await client.get(key)) || performance.now() - sentMs >= TTL_MS, `${key} expired early`)
-      for (; written[0] && written[0].goneMs < performance.now(); written.shift())
-        assert(!(await client.get(written[0].key)), `${written[0].key} did not expire`)
+      const due = written.filter(({ goneMs }) => goneMs < performance.now())
+      await finishAll(due.map(async ({ key }) => assert(!(await client.get(key)), `${key} did not expire`)))
+      written.splice(0, due.length)
     },
   }
 }
