@@ -35,6 +35,7 @@ onLinux(
     expect(usages.filter(({ memoryBytes, openFiles }) => memoryBytes > 0 && openFiles > 0)).toHaveLength(5)
     expect(usages.filter(({ diskBytes }) => diskBytes)).toHaveLength(3)
     expect(samples.some(({ liveBytes }) => liveBytes)).toBe(true)
+    expect(samples.some(({ referenceMs }) => referenceMs > 0)).toBe(true)
     const names = ['keys', 'TTLs', 'watches', 'locks', 'transactions', 'messages', 'sessions']
     expect(names.filter((name) => samples.some(({ workloads }) => workloads[name]?.p50Ms))).toEqual(names)
   },

@@ -13,6 +13,7 @@ const STEADY = {
   p50: 10,
   p99: 50,
   slowest: 900,
+  reference: 5,
 }
 type Shapes = Partial<Record<keyof typeof STEADY, Series>>
 
@@ -24,6 +25,7 @@ function runWith(shapes: Shapes, minutes = 120): Observations {
     return {
       second: 60 * minute,
       liveBytes: 1e6 * at('live'),
+      referenceMs: at('reference'),
       processes: {
         n1: { memoryBytes: 1e6 * at('memory'), openFiles: at('files'), diskBytes: 0, logBytes: 0 },
         n2: { memoryBytes: 1e6 * at('killedMemory'), openFiles: 0, diskBytes: 1e7 * minute, logBytes: 1e6 * at('log') },
@@ -55,6 +57,7 @@ test.each<[string, Shapes]>([
   ['a single rise', { memory: (minute) => (minute > 90 ? 60 : 0) }],
   ['latency spikes at kills', { p99: (minute) => (minute % 3 === 0 ? 50 * minute : 0) }],
   ['latency that drifts by a small share', { p99: (minute) => minute / 5 }],
+  ['a machine that slows down while the latencies hold', { reference: (minute) => minute }],
   ['any memory in a node that is killed', { killedMemory: (minute) => minute }],
 ])('a soak passes with %s', (_, shapes) => {
   expect(judge(runWith(shapes))).toEqual({ passed: true, line: expect.stringContaining('nothing keeps growing') })

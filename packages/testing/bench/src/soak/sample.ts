@@ -25,11 +25,22 @@ export interface Sample {
   readonly liveBytes: number | null
   /** The messages that wait for the slow subscriber, if the run has one. */
   readonly backlog?: number
+  /** The CPU time of a fixed computation. It shows whether latencies have changed because the machine's speed has. */
+  readonly referenceMs: number
   readonly processes: Readonly<Record<string, Usage>>
   readonly workloads: Readonly<Record<string, Progress>>
 }
 
 const BLOCK_BYTES = 512
+const REFERENCE_ENTRIES = 10_000
+
+export function measureReferenceMs(): number {
+  const before = process.threadCpuUsage()
+  const entries = new Map<string, string>()
+  for (let index = 0; index < REFERENCE_ENTRIES; index++) entries.set(`key ${index}`, JSON.stringify({ index }))
+  const { user, system } = process.threadCpuUsage(before)
+  return (user + system) / 1_000
+}
 
 /** @param folder of the run, in which each node has a directory with its name */
 export const usageOf = ({ name, pid }: Child, folder: string): Usage => ({

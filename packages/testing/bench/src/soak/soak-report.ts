@@ -3,14 +3,14 @@ import { columns, mb } from '../report.ts'
 import { type Sample, slowestMs } from './sample.ts'
 import { diskChangesOf, judge, type Observations, trendsOf } from './verdict.ts'
 
-export function sampleLine({ second, processes, workloads, backlog }: Sample): string {
+export function sampleLine({ second, processes, workloads, backlog, referenceMs }: Sample): string {
   const usages = Object.entries(processes).map(
     ([name, { memoryBytes, openFiles, diskBytes }]) =>
       `${name} ${mb(memoryBytes)}, ${openFiles} files${diskBytes === null ? '' : `, disk ${mb(diskBytes)}`}`,
   )
   const latencies = Object.entries(workloads).map(([name, { p50Ms }]) => `${name} ${p50Ms?.toFixed(0) ?? '-'}`)
   const waiting = backlog === undefined ? '' : `; backlog ${backlog}`
-  return `${second} s: ${usages.join('; ')}; p50 in ms: ${latencies.join(', ')}; slowest step ${slowestMs(workloads)} ms${waiting}`
+  return `${second} s: ${usages.join('; ')}; p50 in ms: ${latencies.join(', ')}; slowest step ${slowestMs(workloads)} ms; fixed computation ${referenceMs.toFixed(1)} ms${waiting}`
 }
 
 export function soakReport(observations: Observations): string {

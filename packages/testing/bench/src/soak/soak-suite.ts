@@ -25,7 +25,7 @@ import { kvWorkloads, LETTERS } from './kv-workloads.ts'
 import { backlogWorkload, documentsWorkload, largeDataWorkload, overwriteEveryTenthPair } from './large-workloads.ts'
 import { mqttWorkloads } from './mqtt-workloads.ts'
 import { replaceNodes } from './replacements.ts'
-import { type Sample, scanLiveBytes, usageOf } from './sample.ts'
+import { measureReferenceMs, type Sample, scanLiveBytes, usageOf } from './sample.ts'
 import { sampleLine } from './soak-report.ts'
 import { judge, type Observations, type Replacement, type Verdict } from './verdict.ts'
 import { STALL_MS, WorkloadRunner } from './workload.ts'
@@ -100,6 +100,7 @@ export async function runSoak(options: BenchOptions, deps: BenchDeps): Promise<S
     const runners = workloads.map((workload) => new WorkloadRunner(workload, signal))
     const sample = async (second: number): Promise<Sample> => ({
       second,
+      referenceMs: measureReferenceMs(),
       processes: Object.fromEntries(processes.map((child) => [child.name, usageOf(child, children.folder)])),
       workloads: Object.fromEntries(runners.map((runner) => [runner.name, runner.takeProgress()])),
       ...(slow && { backlog: slow.backlog() }),

@@ -33,6 +33,8 @@ const TOLERANCES = {
   latencyMs: { amount: 2, share: 0.25 },
   // The slowest step waits for an election after a kill, whose length varies by about this amount.
   slowestMs: { amount: 1_000, share: 0.25, rank: 1 },
+  // A slower machine is no fault of the product, so this is only shown.
+  referenceMs: { amount: Infinity },
 } as const satisfies Record<string, Tolerance>
 
 const rises = (from: number, to: number, { amount, share = 0 }: Tolerance): boolean =>
@@ -106,6 +108,7 @@ export function trendsOf({ seconds, samples, kills, replacements }: Observations
     add(`${name} p99, ms`, TOLERANCES.latencyMs, ({ workloads }) => workloads[name]?.p99Ms)
   }
   add('slowest step, ms', TOLERANCES.slowestMs, ({ workloads }) => slowestMs(workloads))
+  add('CPU time of a fixed computation, ms', TOLERANCES.referenceMs, ({ referenceMs }) => referenceMs)
   return trends
 }
 
