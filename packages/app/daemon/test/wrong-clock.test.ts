@@ -85,6 +85,35 @@ for (const [direction, skewMs] of SKEWS) {
   })
 }
 
+/** Writes a key with a TTL of four minutes, calls `change`, and keeps the range busy with other TTLs until the key should have ended. */
+async function expectExpiryByAge(c: NodeCluster, change: () => unknown): Promise<void> {
+  const ttlMs = 240_000
+  await c.client.put('key', 'value', { ttlMs })
+  const endMs = performance.now() + ttlMs
+  await change()
+  const writeUntil = async (untilMs: number): Promise<void> => {
+    for (; performance.now() < untilMs; await sleep(3_000)) await c.client.put('other', 'value', { ttlMs: HOUR_MS })
+  }
+  await writeUntil(endMs - 4_000)
+  expect(await c.client.get('key')).toBeDefined()
+  await writeUntil(endMs + ttlMs / 15 + 2_000)
+  expect(await c.client.get('key')).toBeUndefined()
+  expect(await c.client.get('other')).toBeDefined()
+}
+
+test('a long TTL ends by its age if the only clock is set back', async () => {
+  const c = await startNodes(1, { settings: noBalancers })
+  await expectExpiryByAge(c, () => (c.nodes[0]!.machine.wallSkewMs = -3 * DAY_MS))
+})
+
+test('a long TTL ends by its age if it starts while one clock is ahead and another node is down', async () => {
+  const c = await startNodes(3, { settings: noBalancers })
+  await lead(c, 'key', c.nodes[1]!)
+  c.nodes[0]!.machine.wallSkewMs = 3 * DAY_MS
+  await c.nodes[2]!.stop()
+  await expectExpiryByAge(c, () => c.nodes[2]!.start())
+})
+
 test('a leader that is ahead of its only peer reports the TTL by which it expires the key', async () => {
   const c = await startNodes(2, { settings: noBalancers })
   const leader = await c.leader()

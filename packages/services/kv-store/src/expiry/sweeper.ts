@@ -74,9 +74,10 @@ export class Sweeper {
   }
 
   /** Takes a new entry with a TTL; see `ExpiryIndex.onAdded`. */
-  added({ lane, position, ttlMs, deadlineMs }: ExpiryEntry, isNew: boolean): void {
-    if (lane === Lane.longTtl) this.#longFromMs = Math.min(this.#longFromMs, deadlineMs)
-    else this.#plan(lane, position, position, isNew ? 'due' : 'again', isNew ? ttlMs : 0)
+  added(entry: ExpiryEntry, isNew: boolean): void {
+    if (entry.lane !== Lane.longTtl) return this.#planEntry(entry, isNew ? 'due' : 'again', isNew ? entry.ttlMs : 0)
+    this.#longFromMs = Math.min(this.#longFromMs, entry.deadlineMs)
+    this.#deps.deadlines.noteDeadline(entry)
   }
 
   leaseEnded(lane: string): void {

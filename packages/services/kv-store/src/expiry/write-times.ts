@@ -14,6 +14,9 @@ export interface Checkpoint extends Mark {
 
 /** Other replicas get one checkpoint for each such period. */
 const SHARED_PERIOD_MS = 1_000
+/** A write that is older than any short TTL seems younger by at most this share of its age. */
+const AGE_ERROR_MAX = 1 / 16
+const THIN_EVERY_MS = 10_000
 
 export class WriteTimes {
   readonly #span: Span
@@ -21,6 +24,7 @@ export class WriteTimes {
   #own: Checkpoint[] = []
   /** For parts of that span, from before a merge, by `spanId`. */
   #parts = new Map<string, readonly Checkpoint[]>()
+  #thinnedMs = Number.NEGATIVE_INFINITY
 
   constructor(span: Span) {
     this.#span = span
@@ -45,10 +49,11 @@ export class WriteTimes {
     if (last && last.counter >= counter) return
     if (last && Math.ceil(last.atMs / SLOT_MS) === Math.ceil(nowMs / SLOT_MS)) own.pop()
     own.push({ start: this.#span.start, end: this.#span.end, counter, atMs: nowMs })
-    while (isOld(own[1], nowMs)) own.shift()
-    if (this.#parts.size === 0 || !isOld(own[0], nowMs)) return
+    if (nowMs - this.#thinnedMs < THIN_EVERY_MS) return
+    this.#thinnedMs = nowMs
+    this.#own = thinned(own, nowMs)
     for (const [id, part] of this.#parts)
-      if ((part.at(-1)?.counter ?? 0) <= (own[0]?.counter ?? 0)) this.#parts.delete(id)
+      if (isOld(requestedBy(own, part.at(-1)?.counter ?? 0) ?? nowMs, nowMs)) this.#parts.delete(id)
   }
 
   add(checkpoints: readonly Checkpoint[], nowMs: number): void {
@@ -56,10 +61,9 @@ export class WriteTimes {
     const lists = new Map<string, Checkpoint[]>()
     for (const checkpoint of all) {
       const list = lists.getOrInsert(spanId(checkpoint), [])
-      if ((list.at(-1)?.counter ?? 0) >= checkpoint.counter) continue
-      if (isOld(checkpoint, nowMs)) list.pop()
-      list.push(checkpoint)
+      if ((list.at(-1)?.counter ?? 0) < checkpoint.counter) list.push(checkpoint)
     }
+    for (const [id, list] of lists) lists.set(id, thinned(list, nowMs))
     this.#own = lists.get(spanId(this.#span)) ?? []
     lists.delete(spanId(this.#span))
     this.#parts = lists
@@ -74,21 +78,33 @@ export class WriteTimes {
   }
 
   encode(nowMs: number): Uint8Array {
-    const periodOf = ({ atMs }: Checkpoint): number => Math.floor(atMs / SHARED_PERIOD_MS)
+    const ageOf = ({ atMs }: Checkpoint): number => Math.floor(Math.min(nowMs - atMs, 2 * MONOTONIC_TTL_MAX_MS))
+    const periodOf = (one: Checkpoint): number => Math.floor((nowMs - ageOf(one)) / SHARED_PERIOD_MS)
     const checkpoints = [this.#own, ...this.#parts.values()]
       .flatMap((list) => [...new Map(list.map((one) => [periodOf(one), one])).values()])
       .map((one) => ({
         span: toBoundary(one),
         counter: one.counter,
-        ageMs: Math.floor(Math.min(nowMs - one.atMs, 2 * MONOTONIC_TTL_MAX_MS)),
+        ageMs: ageOf(one),
       }))
     return v1.CounterAges.encode({ checkpoints }).finish()
   }
 }
 
-/** Beyond the longest TTL that depends on them, ages make no difference. */
-const isOld = (checkpoint: Checkpoint | undefined, nowMs: number): boolean =>
-  checkpoint !== undefined && nowMs - checkpoint.atMs > MONOTONIC_TTL_MAX_MS
+/** Beyond the longest short TTL, ages matter only while a wall clock is wrong. */
+const isOld = (atMs: number, nowMs: number): boolean => nowMs - atMs > MONOTONIC_TTL_MAX_MS
+
+/** Leaves out old checkpoints, so that their number grows only with the logarithm of their age. The next one then dates their writes. */
+function thinned(list: readonly Checkpoint[], nowMs: number): Checkpoint[] {
+  const kept: Checkpoint[] = []
+  for (const checkpoint of list) {
+    const { atMs } = checkpoint
+    const before = kept.at(-2)
+    if (before && isOld(atMs, nowMs) && atMs - before.atMs <= AGE_ERROR_MAX * (nowMs - atMs)) kept.pop()
+    kept.push(checkpoint)
+  }
+  return kept
+}
 
 const requestedBy = (list: readonly Checkpoint[], version: number): number | undefined =>
   list[firstIndex(list, ({ counter }) => counter >= version)]?.atMs
