@@ -85,6 +85,24 @@ test('a short TTL ends on time although the clock is set back and later keys hav
   expect([await stored(client, 'before'), await stored(client, 'after')]).toEqual([0, 1])
 })
 
+test('long TTLs end by their ages after the clock is set back, and no entry is read again and again', async () => {
+  const { client, nodes } = await start(1)
+  const putSpread = (prefix: string, fromMs: number) =>
+    client.batch(names(prefix, 100).map((key, at) => ({ put: { key, value: '', ttlMs: fromMs + 1_000 * at } })))
+  await putSpread('before', 200_000)
+  nodes[0]!.machine.wallSkewMs = -60_000
+  await sleep(6_000)
+  await putSpread('after', 250_000)
+  const reads = jest.spyOn(nodes[0]!.store.expiryIndex, 'read')
+  await sleep(296_000)
+  expect([await stored(client, 'before'), (await stored(client, 'after')) > 50]).toEqual([0, true])
+  await sleep(56_000)
+  expect(await stored(client, 'after')).toBe(0)
+  const pages = await Promise.all(reads.mock.results.map(({ value }) => value))
+  // A read of one entry also finds the next deadline.
+  expect(pages.flat().length).toBeLessThan(4 * 200)
+})
+
 test('at level 5, keys are deleted within two slots of their end', async () => {
   const { client } = await start(3, { level: 5 })
   await sleep(4_000)

@@ -7,8 +7,6 @@ import type { WriteTimes } from './write-times.ts'
 
 /** How soon a key is examined again if its end cannot be decided yet. */
 export const RECHECK_MS = 1_000
-/** Two readings of one clock differ by less than this, although they arrive with different delays. */
-const CLOCK_TOLERANCE_MS = 1_000
 
 export type TimedKey = Pick<ExpiryEntry, 'key' | 'version' | 'ttlMs' | 'deadlineMs'>
 
@@ -27,28 +25,14 @@ export interface DeadlinesDeps {
 
 export class Deadlines {
   readonly #deps: DeadlinesDeps
-  /** The latest clock that has set a deadline, as an offset from the monotonic clock, and until when its keys live. */
-  #setBy = { offsetMs: 0, untilMs: Number.NEGATIVE_INFINITY }
 
   constructor(deps: DeadlinesDeps) {
     this.#deps = deps
   }
 
-  /** Tells when to examine a key with a long TTL. Any of these clocks may be wrong, so the latest one counts. */
+  /** Tells when to ask the voters for the time. Either clock may be wrong, so the later one counts. */
   get likelyWallMs(): number {
-    const { clock, clusterClock } = this.#deps
-    const nowMs = clock.monotonicMs()
-    const { offsetMs, untilMs } = this.#setBy
-    return Math.max(clock.wallMs(), clusterClock.wallMs(), nowMs < untilMs ? nowMs + offsetMs - CLOCK_TOLERANCE_MS : 0)
-  }
-
-  /** Notes the clock that has set the deadline of a long TTL. If it was ahead or is set back, the key can then still end by its age. */
-  noteDeadline({ ttlMs, deadlineMs }: TimedKey): void {
-    const nowMs = this.#deps.clock.monotonicMs()
-    const noted = { offsetMs: deadlineMs - ttlMs - nowMs, untilMs: nowMs + ttlMs + MONOTONIC_TTL_MAX_MS }
-    const { offsetMs, untilMs } = nowMs < this.#setBy.untilMs ? this.#setBy : noted
-    if (noted.offsetMs < offsetMs - CLOCK_TOLERANCE_MS) return
-    this.#setBy = { offsetMs: Math.max(offsetMs, noted.offsetMs), untilMs: Math.max(untilMs, noted.untilMs) }
+    return Math.max(this.#deps.clock.wallMs(), this.#deps.clusterClock.wallMs())
   }
 
   /** The time until `judge` should be asked. It sends no message. */
