@@ -85,22 +85,26 @@ test('a short TTL ends on time although the clock is set back and later keys hav
   expect([await stored(client, 'before'), await stored(client, 'after')]).toEqual([0, 1])
 })
 
-test('long TTLs end by their ages after the clock is set back, and no entry is read again and again', async () => {
+test('a long TTL ends by its age after the clock is set back, and other entries are read slowly and only meanwhile', async () => {
   const { client, nodes } = await start(1)
-  const putSpread = (prefix: string, fromMs: number) =>
-    client.batch(names(prefix, 100).map((key, at) => ({ put: { key, value: '', ttlMs: fromMs + 1_000 * at } })))
-  await putSpread('before', 200_000)
-  nodes[0]!.machine.wallSkewMs = -60_000
-  await sleep(6_000)
-  await putSpread('after', 250_000)
+  await client.put('before', '', { ttlMs: 70_000 })
   const reads = jest.spyOn(nodes[0]!.store.expiryIndex, 'read')
-  await sleep(296_000)
-  expect([await stored(client, 'before'), (await stored(client, 'after')) > 50]).toEqual([0, true])
-  await sleep(56_000)
-  expect(await stored(client, 'after')).toBe(0)
-  const pages = await Promise.all(reads.mock.results.map(({ value }) => value))
-  // A read of one entry also finds the next deadline.
-  expect(pages.flat().length).toBeLessThan(4 * 200)
+  const entriesReadIn = async (ms: number) => {
+    reads.mockClear()
+    await sleep(ms)
+    return (await Promise.all(reads.mock.results.map(({ value }) => value))).flat().length
+  }
+  await sleep(2_000)
+  expect(await entriesReadIn(3_000)).toBe(0)
+  nodes[0]!.machine.wallSkewMs = -86_400_000
+  await sleep(6_000)
+  for (const part of [0, 1, 2]) await putAll(client, names(`after/${part}`, 1_000), { ttlMs: 3_600_000 })
+  expect(await entriesReadIn(55_000)).toBeLessThan(60 * 1_000)
+  expect(await stored(client, 'before')).toBe(1)
+  await sleep(9_000)
+  expect([await stored(client, 'before'), await stored(client, 'after')]).toEqual([0, 3_000])
+  await sleep(70_000)
+  expect(await entriesReadIn(10_000)).toBe(0)
 })
 
 test('at level 5, keys are deleted within two slots of their end', async () => {

@@ -10,10 +10,9 @@ export const SLOT_MS = 100
  * Why a part is read. Parts are joined only within one pass, so that an old entry does not widen each later part.
  * - `due`: its keys end now.
  * - `again`: its keys could not be deleted yet, or their ends are not known.
- * - `early`: its deadlines have not come, but some of its keys may end by their ages.
  * - `tidy`: other nodes delete its keys, so only outdated entries should be left.
  */
-export type Pass = 'due' | 'again' | 'early' | 'tidy'
+export type Pass = 'due' | 'again' | 'tidy'
 
 /** The entries of one lane from position `first` to `last`, both included. */
 export interface Stretch {

@@ -3,7 +3,7 @@
  * normally does that at once. While the sweeper is behind, each request first deletes the overdue keys that it reads.
  */
 import { type Clock, KvError, type Log, type Timers } from '@base-kv/base'
-import { type ExpiryEntry, type ExpiryIndex, leaseLane } from '@base-kv/storage'
+import { type ExpiryEntry, type ExpiryIndex, Lane, leaseLane } from '@base-kv/storage'
 import type { Caller } from '../caller.ts'
 import type { ExpiringReplica, LedRange } from '../led-range.ts'
 import type { Span } from '../spans.ts'
@@ -11,6 +11,7 @@ import type { KeyAt } from '../state/entry.ts'
 import { type Deadlines, RECHECK_MS } from './deadlines.ts'
 import { ExpireCommands } from './expire-commands.ts'
 import { IndexUpkeep } from './index-upkeep.ts'
+import { LateDeadlines } from './late-deadlines.ts'
 import { LeasePolls } from './lease-polls.ts'
 import { endedLeases, pollLeases } from './leases.ts'
 import { MONOTONIC_TTL_MAX_MS } from './quorum-clock.ts'
@@ -40,6 +41,7 @@ export class Expirer {
   readonly #sweeper: Sweeper
   readonly #leases: LeasePolls
   readonly #upkeep: IndexUpkeep
+  readonly #lateDeadlines: LateDeadlines
   /** The replicas that this node led at the last check, each with its `WriteAges.updates` of that time. */
   #led = new Map<ExpiringReplica, number>()
   /** The lanes of the leases that requests have found alive since the last check. That is as exact as the regular polls. */
@@ -60,8 +62,14 @@ export class Expirer {
       leads: (key) => deps.rangeOf(key) !== null,
       ended: (lane) => this.#sweeper.leaseEnded(lane),
     })
-    this.#upkeep = new IndexUpkeep({ ...deps, isStopped: () => this.#isStopped })
-    index.onAdded = (entry, isNew) => (entry.lease ? this.#leases.added(entry) : this.#sweeper.added(entry, isNew))
+    const isStopped = (): boolean => this.#isStopped
+    this.#upkeep = new IndexUpkeep({ ...deps, isStopped })
+    this.#lateDeadlines = new LateDeadlines({ ...deps, isStopped, deleteOverdue: (all) => this.deleteOverdue(all) })
+    index.onAdded = (entry, isNew) => {
+      if (entry.lease) this.#leases.added(entry)
+      else this.#sweeper.added(entry, isNew)
+      if (entry.lane === Lane.longTtl) this.#lateDeadlines.added(entry)
+    }
     this.#sweeper.examineAgain()
   }
 
@@ -91,6 +99,7 @@ export class Expirer {
       this.#polledMs = nowMs
       this.#leases.round().catch(this.#readFailed)
     }
+    if (led.length > 0) this.#lateDeadlines.run().catch(this.#readFailed)
     this.#upkeep.run().catch(this.#readFailed)
   }
 

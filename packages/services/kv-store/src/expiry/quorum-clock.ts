@@ -5,7 +5,7 @@ import { VoterWait } from './voter-wait.ts'
 /** TTLs up to this length are measured only by monotonic clocks, and start again if all replicas restart together. */
 export const MONOTONIC_TTL_MAX_MS: number = limits.monotonicTtlMaxMs
 
-const SAMPLE_VALID_MS = 5_000
+export const SAMPLE_VALID_MS = 5_000
 const SAMPLE_TIMEOUT_MS = 300
 
 export interface QuorumTime {

@@ -5,7 +5,6 @@ import { retryLater } from '../caller.ts'
 import type { LedRange } from '../led-range.ts'
 import { holds, successor } from '../spans.ts'
 import { Agenda, nameOf, type Pass, type Stretch } from './agenda.ts'
-import { CLOCK_TOLERANCE_MS, DeadlineClocks } from './deadline-clocks.ts'
 import { type Deadlines, RECHECK_MS, type Verdict } from './deadlines.ts'
 import type { ExpireCommands } from './expire-commands.ts'
 import { MONOTONIC_TTL_MAX_MS } from './quorum-clock.ts'
@@ -34,7 +33,6 @@ export class Sweeper {
   leads = false
   readonly #deps: SweeperDeps
   readonly #agenda: Agenda
-  readonly #clocks = new DeadlineClocks()
   readonly #running = new Map<string, Stretch>()
   /** Invariant: the agenda has every entry with a long TTL and an earlier deadline than this wall-clock time. */
   #longFromMs = 0
@@ -51,8 +49,7 @@ export class Sweeper {
   get lagMs(): number {
     const nowMs = this.#deps.clock.monotonicMs()
     let lagMs = Math.max(0, ...this.#lags.map((one) => (one.untilMs + RECHECK_MS > nowMs ? one.lagMs : 0)))
-    for (const { pass, dueMs } of this.#unfinished)
-      if (pass === 'due' || pass === 'again') lagMs = Math.max(lagMs, nowMs - dueMs)
+    for (const { pass, dueMs } of this.#unfinished) if (pass !== 'tidy') lagMs = Math.max(lagMs, nowMs - dueMs)
     return lagMs
   }
 
@@ -77,10 +74,9 @@ export class Sweeper {
   }
 
   /** Takes a new entry with a TTL; see `ExpiryIndex.onAdded`. */
-  added(entry: ExpiryEntry, isNew: boolean): void {
-    if (entry.lane !== Lane.longTtl) return this.#planEntry(entry, isNew ? 'due' : 'again', isNew ? entry.ttlMs : 0)
-    this.#longFromMs = Math.min(this.#longFromMs, entry.deadlineMs)
-    this.#clocks.note(entry, this.#deps.clock.monotonicMs(), this.#deps.deadlines.likelyWallMs)
+  added({ lane, position, ttlMs, deadlineMs }: ExpiryEntry, isNew: boolean): void {
+    if (lane === Lane.longTtl) this.#longFromMs = Math.min(this.#longFromMs, deadlineMs)
+    else this.#plan(lane, position, position, isNew ? 'due' : 'again', isNew ? ttlMs : 0)
   }
 
   leaseEnded(lane: string): void {
@@ -92,16 +88,12 @@ export class Sweeper {
   examineAgain(): void {
     this.#plan(Lane.shortTtl, Lane.shortTtl, laneEnd(Lane.shortTtl), 'again', 0)
     this.#longFromMs = 0
-    this.#clocks.rewind()
   }
 
   tick(): void {
     const { clock, deadlines } = this.#deps
     const wallMs = Math.floor(deadlines.likelyWallMs)
     if (this.#longFromMs <= wallMs) void this.#planLongTtls(wallMs + 1)
-    const lane = Lane.longTtl
-    for (const [firstMs, lastMs] of this.#clocks.takeReached(clock.monotonicMs(), wallMs))
-      if (this.leads) this.#plan(lane, positionAt(lane, firstMs), positionAt(lane, lastMs + 1), 'early', 0)
     this.#agenda.advance(clock.monotonicMs())
     this.#start()
   }
@@ -172,8 +164,7 @@ export class Sweeper {
   }
 
   async #examine(page: readonly ExpiryEntry[], stretch: Stretch): Promise<void> {
-    const { clock, commands, deadlines } = this.#deps
-    const isEarly = stretch.pass === 'early'
+    const { clock, commands } = this.#deps
     const nowMs = clock.monotonicMs()
     const ranges: LedRange[] = []
     const [overdue, locked]: [ExpiryEntry[], ExpiryEntry[]] = [[], []]
@@ -182,17 +173,15 @@ export class Sweeper {
       const known = ranges.find(({ replica }) => holds(replica.span, entry.key))
       const range = known ?? this.#deps.rangeOf(entry.key)
       if (!range) {
-        if (!isEarly) this.#planEntry(entry, 'tidy')
+        this.#planEntry(entry, 'tidy')
         continue
       }
       if (!known) ranges.push(range)
       const verdict = this.#judge(entry, range, nowMs - stretch.dueMs)
       lagMs = Math.max(lagMs, verdict.lagMs)
-      if (verdict.keepMs === 0) (range.replica.state.txns.blocksWrite(entry.key) ? locked : overdue).push(entry)
-      else if (!isEarly) this.#planEntry(entry, verdict.lagMs > 0 ? 'again' : 'due', verdict.keepMs)
-      // Any other entry is read again at its deadline.
-      else if (deadlines.likelyWallMs + verdict.keepMs < entry.deadlineMs - CLOCK_TOLERANCE_MS)
-        this.#planEntry(entry, 'early', verdict.keepMs)
+      if (verdict.keepMs > 0) this.#planEntry(entry, verdict.lagMs > 0 ? 'again' : 'due', verdict.keepMs)
+      else if (range.replica.state.txns.blocksWrite(entry.key)) locked.push(entry)
+      else overdue.push(entry)
     }
     this.#recordLag(lagMs, nowMs)
     stretch.dueMs = nowMs - lagMs
