@@ -19,6 +19,8 @@ const PAUSED_EVERY = 3
 type Change = (operator: Operator, cluster: NodeCluster) => Promise<void>
 
 const STARVED_CORE_SHARE = 0.05
+/** What docs/internals/failures.md accepts of a merge on starved nodes. */
+const STARVED_MERGE_FAILURE = /OutcomeUnknown.*belowHorizon|TryLater: range \w+ is being merged/
 
 const someKey = (random: Prng): string => random.pick(Array.from(LETTERS.slice(1)))
 
@@ -77,9 +79,8 @@ async function play(hasPauses: boolean): Promise<number> {
     // The balancers merge ranges too, and a call can outlast the change that it met.
     const hasMerged = merges.at(-1) !== (merges.at(-3) ?? 0)
     const when = hasMerged ? `after ${change}, soon after a merge` : `after ${change}`
-    // A starved leader can seem silent during the merge's transfer. docs/internals/failures.md accepts this outcome.
     const isAccepted = (failure: string): boolean =>
-      hasMerged && coreShare === STARVED_CORE_SHARE && /OutcomeUnknown.*belowHorizon/.test(failure)
+      hasMerged && coreShare === STARVED_CORE_SHARE && STARVED_MERGE_FAILURE.test(failure)
     for (const failure of load.calls.failures.splice(0)) if (!isAccepted(failure)) failures.push(`${when}: ${failure}`)
   }
   for (const name of names) {
