@@ -103,7 +103,7 @@ test('a long TTL ends by its age after the clock is set back, and other entries 
   expect(await stored(client, 'before')).toBe(1)
   await sleep(9_000)
   expect([await stored(client, 'before'), await stored(client, 'after')]).toEqual([0, 3_000])
-  await sleep(70_000)
+  await sleep(80_000)
   expect(await entriesReadIn(10_000)).toBe(0)
 })
 

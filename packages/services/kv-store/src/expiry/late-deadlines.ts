@@ -1,6 +1,6 @@
 /**
  * Ends long TTLs by their ages after the clock that set their deadlines was ahead, or has been set back. The sweeper would
- * find them only at those deadlines. While the clocks are right, this reads nothing.
+ * find them only at those deadlines. If no clock has been wrong, this reads nothing.
  */
 import type { Clock } from '@base-kv/base'
 import { type ExpiryEntry, type ExpiryIndex, Lane, positionAt } from '@base-kv/storage'
@@ -11,8 +11,6 @@ import type { Deadlines, TimedKey } from './deadlines.ts'
 import { SAMPLE_VALID_MS } from './quorum-clock.ts'
 
 const PAGE_ENTRIES = 1024
-/** The pause after a pass, for each entry that it has read in vain. */
-const PAUSE_MS_PER_ENTRY = 1
 
 export interface LateDeadlinesDeps {
   readonly clock: Clock
@@ -27,11 +25,12 @@ export interface LateDeadlinesDeps {
 
 export class LateDeadlines {
   readonly #deps: LateDeadlinesDeps
-  /** The latest clock that has set a deadline, as an offset from the monotonic clock. */
+  /** Of the clocks that have set deadlines, the one that is furthest ahead, as an offset from the monotonic clock. */
   #offsetMs = 0
-  /** The monotonic time by which its keys have ended. */
-  #untilMs = Number.NEGATIVE_INFINITY
-  #nextPassMs = Number.NEGATIVE_INFINITY
+  /** The monotonic time by which its keys are old enough; null once a pass has begun after that time, and ended. */
+  #untilMs: number | null = null
+  #pass: { readonly startMs: number; from: string } | null = null
+  #isRunning = false
 
   constructor(deps: LateDeadlinesDeps) {
     this.#deps = deps
@@ -41,38 +40,45 @@ export class LateDeadlines {
   added({ ttlMs, deadlineMs }: TimedKey): void {
     const nowMs = this.#deps.clock.monotonicMs()
     const offsetMs = deadlineMs - ttlMs - nowMs
-    // An age can seem lower than it is, and a pass can be late.
+    // An age can seem lower than it is.
     const untilMs = nowMs + 2 * ttlMs
     const rightMs = this.#rightOffsetMaxMs
     const [isAhead, wasAhead] = [offsetMs > rightMs, this.#offsetMs > rightMs]
-    const isFirst = nowMs > this.#untilMs || (isAhead && !wasAhead)
-    if (!isFirst && isAhead !== wasAhead) return
-    this.#offsetMs = isFirst ? offsetMs : Math.max(this.#offsetMs, offsetMs)
-    this.#untilMs = isFirst ? untilMs : Math.max(this.#untilMs, untilMs)
+    if (this.#untilMs === null || (isAhead && !wasAhead)) [this.#offsetMs, this.#untilMs] = [offsetMs, untilMs]
+    else if (isAhead === wasAhead) {
+      this.#offsetMs = Math.max(this.#offsetMs, offsetMs)
+      this.#untilMs = Math.max(this.#untilMs, untilMs)
+    }
   }
 
   /**
-   * Makes a pass if one is due. Call it about once a second while the node leads a range.
+   * Reads one page, and more while most of their keys have ended. Call it about once a second while the node leads a range.
    * @throws KvError
    */
   async run(): Promise<void> {
-    const { clock, deadlines, index, isStopped } = this.#deps
-    const nowMs = clock.monotonicMs()
-    if (nowMs > this.#untilMs || nowMs < this.#nextPassMs || this.#offsetMs <= this.#rightOffsetMaxMs) return
-    this.#nextPassMs = Number.POSITIVE_INFINITY
-    const end = positionAt(Lane.longTtl, nowMs + this.#offsetMs)
-    let kept = 0
+    if (this.#isRunning || this.#untilMs === null || this.#offsetMs <= this.#rightOffsetMaxMs) return
+    this.#isRunning = true
     try {
-      for (let from = positionAt(Lane.longTtl, deadlines.likelyWallMs); !isStopped();) {
-        const page = await index.read(from, end, PAGE_ENTRIES)
-        const last = page.at(-1)
-        if (!last) break
-        kept += page.length - (await this.#deleteEnded(page))
-        from = successor(last.position)
-      }
+      while (!this.#deps.isStopped() && (await this.#step()) > PAGE_ENTRIES / 2);
     } finally {
-      this.#nextPassMs = clock.monotonicMs() + kept * PAUSE_MS_PER_ENTRY
+      this.#isRunning = false
     }
+  }
+
+  /** @returns how many entries are gone */
+  async #step(): Promise<number> {
+    const { clock, deadlines, index } = this.#deps
+    const nowMs = clock.monotonicMs()
+    const pass = (this.#pass ??= { startMs: nowMs, from: positionAt(Lane.longTtl, deadlines.likelyWallMs) })
+    const page = await index.read(pass.from, positionAt(Lane.longTtl, nowMs + this.#offsetMs), PAGE_ENTRIES)
+    const gone = await this.#deleteEnded(page)
+    const last = page.at(-1)
+    if (last) pass.from = successor(last.position)
+    else {
+      this.#pass = null
+      if (pass.startMs > (this.#untilMs ?? 0)) this.#untilMs = null
+    }
+    return gone
   }
 
   /** A deadline also includes the time that the voters took to tell theirs. */
