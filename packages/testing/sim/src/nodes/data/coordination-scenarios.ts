@@ -72,7 +72,11 @@ export const coordinationScenarios: Record<string, Scenario> = {
     await lead(cluster, 'a', n1)
     await lead(cluster, 'x', n2)
     await client.put('flag', 'v')
+    // The new leader's grace period passes.
+    await sleep(3_000)
     const lock = await client.lock('lock', { ttlMs: 2_000, keepAlive: false })
+    // Once expiry is behind, it holds the transactions back, which would also let the delete through.
+    const overdue = sleep(2_400)
     const stop = repeat(12, async (worker) => {
       const checks = [lock.guard, { key: 'flag', value: 'v' }]
       await client.txn({ checks, writes: [{ put: { key: `x${worker}`, value: '' } }] })
@@ -80,7 +84,7 @@ export const coordinationScenarios: Record<string, Scenario> = {
     })
     await sleep(500)
     expectEqual('a put is prompt', (await durationMs(() => client.put('flag', 'v'))) < 500, true)
-    await sleep(3_500)
+    await overdue
     expectEqual('the lock', await values(cluster, 'lock'), [undefined])
     await stop()
   },
