@@ -14,7 +14,7 @@ export const coordinationMutants: readonly Mutant[] = [
         replace: 'false',
       },
     ],
-    seed: 47,
+    seed: 48,
   },
   {
     id: 'readers-starve-expiry',

@@ -64,7 +64,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: '&& boundary.start && isInside(own.boundary, boundary.start)',
       },
     ],
-    seed: 186,
+    seed: 189,
   },
   {
     id: 'recovery-refuses-left-half',
@@ -72,7 +72,7 @@ export const nodesMutants: readonly Mutant[] = [
     among: 'nodes',
     episode: 'lostMajority',
     edits: [{ package: 'server', file: 'replica-calls.ts', find: '!listed.has(one.id) &&', replace: '' }],
-    seed: 186,
+    seed: 381,
   },
   {
     id: 'recovery-ignores-other-stores',
@@ -82,7 +82,7 @@ export const nodesMutants: readonly Mutant[] = [
     edits: [
       { package: 'store', file: 'change/recover-replica.ts', find: '[...local, ...elsewhere]', replace: 'local' },
     ],
-    seed: 149,
+    seed: 169,
   },
   {
     id: 'silent-nodes-are-down',
@@ -113,7 +113,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'const nodes = asked',
       },
     ],
-    seed: 58,
+    seed: 132,
   },
   {
     id: 'leader-in-debt-stays',
@@ -128,7 +128,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'return false',
       },
     ],
-    seed: 163,
+    seed: 201,
   },
   {
     id: 'learner-paces',
@@ -166,7 +166,7 @@ export const nodesMutants: readonly Mutant[] = [
     among: 'nodes',
     episode: 'stalledRead',
     edits: [{ package: 'range', file: 'sync-time.ts', find: 'poolReads.stalledMs)', replace: '0)' }],
-    seed: 1,
+    seed: 2,
   },
   {
     id: 'leader-gives-way-in-vain',
@@ -206,7 +206,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'stalled: false',
       },
     ],
-    seed: 14,
+    seed: 31,
   },
   {
     id: 'can-stop-ignores-moves',
@@ -221,7 +221,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'const moved = null',
       },
     ],
-    seed: 231,
+    seed: 311,
   },
   {
     id: 'dead-leader-awaits-timeout',

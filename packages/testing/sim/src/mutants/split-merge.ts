@@ -77,7 +77,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 49,
+    seed: 50,
   },
   {
     id: 'marker-before-freeze',
@@ -91,7 +91,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: 'return true',
       },
     ],
-    seed: 122,
+    seed: 133,
   },
   {
     id: 'late-split-overwrites',
@@ -121,7 +121,7 @@ export const splitMergeMutants: readonly Mutant[] = [
     release()`,
       },
     ],
-    seed: 139,
+    seed: 204,
   },
   {
     id: 'halves-keep-version',
@@ -149,7 +149,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: '{ ...state, merge: null }',
       },
     ],
-    seed: 645,
+    seed: 673,
   },
   {
     id: 'missed-split-drops-keys',
@@ -163,7 +163,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: 'return true',
       },
     ],
-    seed: 61,
+    seed: 71,
   },
   {
     id: 'half-acknowledges-unflushed',

@@ -150,7 +150,7 @@ export const stateMutants: readonly Mutant[] = [
 `,
       },
     ],
-    seed: 426,
+    seed: 429,
   },
   {
     id: 'endless-round',
@@ -165,6 +165,6 @@ export const stateMutants: readonly Mutant[] = [
       if (waiting > ready) {`,
       },
     ],
-    seed: 781,
+    seed: 914,
   },
 ]

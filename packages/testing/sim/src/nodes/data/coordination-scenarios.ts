@@ -75,7 +75,7 @@ export const coordinationScenarios: Record<string, Scenario> = {
     // The new leader's grace period passes.
     await sleep(3_000)
     const lock = await client.lock('lock', { ttlMs: 2_000, keepAlive: false })
-    // Once expiry is behind, it holds the transactions back, which would also let the delete through.
+    // With more time, the key would be deleted even if the command did not wait for its turn.
     const overdue = sleep(2_400)
     const stop = repeat(12, async (worker) => {
       const checks = [lock.guard, { key: 'flag', value: 'v' }]
