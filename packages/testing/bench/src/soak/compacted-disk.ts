@@ -10,7 +10,7 @@ const PAUSE_MS = 15_000
 const ROUNDS_MAX = 10
 const NEGLIGIBLE_BYTES = 1e6
 
-/** By node name: the bytes in its directory, except for the Raft logs, whose size follows the recent writes. */
+/** By node name: the bytes in its directory, except for the Raft logs' databases, whose size follows the recent writes. */
 export type CompactedDisk = Readonly<Record<string, number>>
 
 export interface CompactionPlan {
@@ -27,7 +27,7 @@ export interface CompactionPlan {
 export async function compactedDisk(plan: CompactionPlan, signal: AbortSignal): Promise<CompactedDisk> {
   const lowest: Record<string, number> = {}
   for (let round = 0, hasShrunk = true; hasShrunk && round < ROUNDS_MAX; round++) {
-    await compact(plan)
+    await compactNodes(plan)
     await sleep(PAUSE_MS, undefined, { signal })
     hasShrunk = false
     for (const name of plan.names) {
@@ -40,7 +40,8 @@ export async function compactedDisk(plan: CompactionPlan, signal: AbortSignal): 
   return lowest
 }
 
-async function compact({ folder, names, endpoint }: CompactionPlan): Promise<void> {
+/** @throws Error if a node fails to compact */
+export async function compactNodes({ folder, names, endpoint }: CompactionPlan): Promise<void> {
   for (const storeName of readdirSync(join(dataDirOf(folder, names[0] as string), 'stores'))) {
     using client = openClient({ endpoints: [endpoint], storeName })
     const results = await client.compact()

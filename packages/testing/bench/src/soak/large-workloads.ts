@@ -12,7 +12,7 @@ import { openMqtt, PAYLOAD_BYTES } from './mqtt-workloads.ts'
 import { finishAll, type Workload } from './workload.ts'
 
 const PAIRS_PER_STEP = 4
-const FINAL_OVERWRITES_IN_FLIGHT = 64
+const OVERWRITES_IN_FLIGHT = 64
 const DOCUMENT_BYTES = [20_000, 200_000, 2 ** 20] as const
 const DOCUMENTS = 'documents/'
 const DOCUMENT_TTL_MS = 20_000
@@ -26,13 +26,12 @@ const TOPIC = 'backlog'
 async function overwrite(client: SnapshotClient, pairs: VersionedPairs, index: number): Promise<void> {
   const value = await client.get(keyOf(index))
   assert.doesNotThrow(() => pairs.check(index, value && Buffer.from(value)))
-  const isAcknowledged = await pairs.write(index, (key, next) =>
-    client.put(key, next).then(
-      () => true,
-      () => false,
-    ),
-  )
-  if (!isAcknowledged) throw new Error('a put of large data failed')
+  let failure: unknown
+  const isAcknowledged = await pairs.write(index, async (key, next) => {
+    await client.put(key, next).catch((thrown: unknown) => (failure = thrown))
+    return failure === undefined
+  })
+  if (!isAcknowledged) throw failure
 }
 
 /** Reads random pairs, which are mostly on the disk only, and overwrites them. */
@@ -48,12 +47,12 @@ export function largeDataWorkload(client: SnapshotClient, pairs: VersionedPairs)
 }
 
 /**
- * A compaction leaves a value file alone if less than 5% of it is garbage, which would look like a leak on a node that joined late.
- * This takes every file past that share.
+ * A compaction leaves a value file alone if less than 5% of it is garbage, which would look like a leak or hide one.
+ * This takes every file past that share. The choice is random, because a second call must also reach the files that the first left.
  */
-export function overwriteEveryTenthPair(client: SnapshotClient, pairs: VersionedPairs): Promise<void> {
-  const indexes = Array.from({ length: Math.ceil(pairs.count / 10) }, (_, tenth) => 10 * tenth)
-  return inParallel(indexes, FINAL_OVERWRITES_IN_FLIGHT, (index) => overwrite(client, pairs, index))
+export function overwriteTenthOfPairs(client: SnapshotClient, pairs: VersionedPairs): Promise<void> {
+  const indexes = Array.from({ length: pairs.count }, (_, index) => index).filter(() => uniform(10) === 0)
+  return inParallel(indexes, OVERWRITES_IN_FLIGHT, (index) => overwrite(client, pairs, index))
 }
 
 /** Writes a large value and many small ones under new keys, and leaves them all to expire. */

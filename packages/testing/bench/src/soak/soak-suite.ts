@@ -20,9 +20,9 @@ import { mb } from '../report.ts'
 import type { BenchDeps } from '../run-bench.ts'
 import { beginRun, CLONE } from '../suite-run.ts'
 import { diskTarget } from '../suites.ts'
-import { type CompactedDisk, compactedDisk } from './compacted-disk.ts'
+import { type CompactedDisk, compactedDisk, compactNodes } from './compacted-disk.ts'
 import { kvWorkloads, LETTERS } from './kv-workloads.ts'
-import { backlogWorkload, documentsWorkload, largeDataWorkload, overwriteEveryTenthPair } from './large-workloads.ts'
+import { backlogWorkload, documentsWorkload, largeDataWorkload, overwriteTenthOfPairs } from './large-workloads.ts'
 import { mqttWorkloads } from './mqtt-workloads.ts'
 import { replaceNodes } from './replacements.ts'
 import { measureReferenceMs, type Sample, scanLiveBytes, usageOf } from './sample.ts'
@@ -82,10 +82,17 @@ export async function runSoak(options: BenchOptions, deps: BenchDeps): Promise<S
   for (const key of LETTERS.slice(1)) await client.split({ key, timeoutMs: STALL_MS })
   const { ports, brokers } = await startBrokers(children, CLONE, endpoints.slice(0, nodes.length), nodes)
   const processes = [...nodes, ...brokers]
-  const compact = (): Promise<CompactedDisk> => {
+  const compact = async (): Promise<CompactedDisk> => {
     deps.say('compacting every node')
     const names = processes.flatMap((child) => (brokers.includes(child) ? [] : child.name))
-    return compactedDisk({ folder: children.folder, names, endpoint: endpoints[0] as string }, deps.signal)
+    const plan = { folder: children.folder, names, endpoint: endpoints[0] as string }
+    if (pairs) {
+      // Otherwise the nodes would rewrite files during the overwrites, and the new files would miss some of them.
+      await compactNodes(plan)
+      using patient = openClient({ endpoints: [plan.endpoint], timeoutMs: STALL_MS })
+      await overwriteTenthOfPairs(patient, pairs)
+    }
+    return compactedDisk(plan, deps.signal)
   }
   const first = await compact().catch((thrown: unknown) => {
     deps.say(`the logs are kept in ${keepLogs(processes)}`)
@@ -115,10 +122,7 @@ export async function runSoak(options: BenchOptions, deps: BenchDeps): Promise<S
     const failures = [...observed.failures]
     let last: CompactedDisk | null = null
     try {
-      if (failures.length === 0) {
-        if (pairs) await overwriteEveryTenthPair(client, pairs)
-        last = await compact()
-      }
+      if (failures.length === 0) last = await compact()
     } catch (thrown) {
       failures.push((thrown as Error).message)
     }
