@@ -1,4 +1,5 @@
 /** The procedure of docs/upgrade.md, from the previous release, under writes, large values, expiring keys and MQTT traffic. */
+import { globSync } from 'node:fs'
 import { connect } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from '@jest/globals'
@@ -136,7 +137,9 @@ function startPublisher(client: MqttClient, topic: string, qos: 1 | 2, pauseMs: 
     const lagging = ['slow', 'worker0', 'worker1', 'offline']
     for (const client of lagging) expect((await queueOf(client)).count).toBeGreaterThan(QUEUE_MAX)
 
-    await nodes.ok(['cluster', 'upgrade'])
+    await nodes.ok(['cluster', 'upgrade', '--level', '6'])
+    const hasValueFile = (name: string): boolean => globSync('**/*.val', { cwd: nodes.dataDir(name) }).length > 0
+    await until('every node has a value file', () => nodes.names.every(hasValueFile), WAIT_MS)
 
     await offline.connect(brokers[1]!.port())
     for (const subscriber of [slow, offline, ...workers]) subscriber.allow(Infinity)
@@ -150,6 +153,7 @@ function startPublisher(client: MqttClient, topic: string, qos: 1 | 2, pauseMs: 
     for (const received of [prompt, slow.taken]) for (const one of data) one.expectInOrder(received)
     rare.expectInOrder(offline.taken)
     expect(new Set(workers.flatMap(({ taken }) => taken))).toEqual(new Set(published()))
+    expect(writers.failures).toEqual([])
     expect(await writers.missing(nodes.kv)).toEqual([])
     await until('the keys have expired', async () => (await nodes.kv.count({ prefix: VISITS })) === 0, WAIT_MS)
     await documents.checkAll()

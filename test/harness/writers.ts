@@ -7,6 +7,8 @@ export interface Writers {
   /** Key → the newest value that was acknowledged. */
   readonly acknowledged: ReadonlyMap<string, string>
   readonly unknownCount: number
+  /** The errors of all failed writes, whether their outcome is known or not. */
+  readonly failures: readonly string[]
   stop(): Promise<void>
   /** Describes each acknowledged write that a linearizable scan lacks. */
   missing(client: SnapshotClient): Promise<string[]>
@@ -19,6 +21,7 @@ export function startWriters(client: SnapshotClient, { count = 16, pauseMs = 0 }
   const acknowledged = new Map<string, string>()
   // A write with unknown outcome may show up, until a later one of the same key is acknowledged.
   const possible = new Map<string, Set<string>>()
+  const failures: string[] = []
   let unknownCount = 0
   let running = true
 
@@ -32,6 +35,7 @@ export function startWriters(client: SnapshotClient, { count = 16, pauseMs = 0 }
         acknowledged.set(key, value)
         possible.delete(key)
       } catch (thrown) {
+        failures.push(String(thrown))
         if (toKvError(thrown).applied === 'no') continue
         unknownCount++
         possible.set(key, (possible.get(key) ?? new Set()).add(value))
@@ -42,6 +46,7 @@ export function startWriters(client: SnapshotClient, { count = 16, pauseMs = 0 }
 
   return {
     acknowledged,
+    failures,
     get unknownCount() {
       return unknownCount
     },
