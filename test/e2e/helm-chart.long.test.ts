@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from '@jest/globals'
 import { parse, parseAllDocuments } from 'yaml'
-import { root } from '../harness/cli.ts'
+import { root, runCli } from '../harness/cli.ts'
 import { releasedChart } from '../harness/kubernetes/released-chart.ts'
 import { chart, hasTools, outputOf, runTool, toolEnvironment } from '../harness/kubernetes/tools.ts'
 import { hasRelease, PREVIOUS_RELEASE } from '../harness/released.ts'
@@ -215,7 +215,7 @@ test('the chart has the version of the package, which includes it', () => {
       })
     }
     // Kubernetes turns each $$ back into $.
-    expect(Job.spec.template.spec.containers[0].command[2]).toBe(`/backups/${text.split('$').join('$$')}`)
+    expect(Job.spec.template.spec.containers[0].command[3]).toBe(`/backups/${text.split('$').join('$$')}`)
   })
 
   test('releases in different namespaces get different, valid cluster names, however long', async () => {
@@ -260,6 +260,16 @@ test('the chart has the version of the package, which includes it', () => {
         .map(({ spec }) => spec.template.spec)
         .map((pod) => JSON.stringify([pod.nodeSelector, pod.affinity, pod.topologySpreadConstraints]))
     expect(placements('Job')).toEqual(Array(3).fill(placements('StatefulSet')[0]!.replaceAll('"node"', '"restore"')))
+  })
+
+  test('the CLI accepts the commands of the restore Job and the brokers', async () => {
+    const restore = { ...RESTORE.restore, id: 1_798_580_000 }
+    const { Job, mqtt } = await render({ ...PLAIN, ...RESTORE, restore, mqtt: MQTT })
+    for (const { spec } of [Job, mqtt.StatefulSet]) {
+      const { stderr } = await runCli(spec.template.spec.containers[0].command.slice(1))
+      // It gets as far as the files that only a pod has.
+      expect(stderr).toMatch(/\/etc\/base-kv\/chart\/|\/backups\//)
+    }
   })
 
   test('a restore runs no nodes, brokers or backups', async () => {
@@ -310,6 +320,9 @@ test('the chart has the version of the package, which includes it', () => {
     async (given) => {
       using folder = temporaryFolder()
       const released = releasedChart(commit, folder.path)
+      // The chart of 0.8.0 calls `backup restore` by its former name.
+      const job = join(released, 'templates/restore.yaml')
+      writeFileSync(job, readFileSync(job, 'utf8').replace(/- base-kv(\s+)- restore/, '- base-kv$1- backup$1- restore'))
       const reused = join(folder.path, 'reused')
       cpSync(chart, reused, { recursive: true })
       cpSync(join(released, 'values.yaml'), join(reused, 'values.yaml'))

@@ -38,6 +38,7 @@ spec:
           {{- include "base-kv.containerDefaults" . | nindent 10 }}
           command:
             - base-kv
+            - backup
             - restore
             # Kubernetes would expand $(NAME).
             - {{ printf "/backups/%s" .Values.restore.from | replace "$" "$$" | toJson }}
