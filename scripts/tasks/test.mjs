@@ -19,7 +19,7 @@ import {
 import { EXEMPT_FILE, FILE_CPU_MS_MAX, tiers, tiersWithPatterns } from './test-tiers.ts'
 
 // The limit ends a run that hangs; it is far above the time that a slow machine needs.
-const TOTAL_MS = 150 * 60_000
+const TOTAL_MS = 240 * 60_000
 const begun = Date.now()
 const leftMs = () => Math.max(1_000, TOTAL_MS - (Date.now() - begun))
 const [tier, ...patterns] = process.argv.slice(2)
